@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from operator import attrgetter
 from typing import Any, Protocol
 
 KINDS = (
@@ -113,8 +114,10 @@ def own_lane(event: Event) -> str:
 
 def in_causal_order(events: Iterable[Event]) -> list[Event]:
     """By time, but never an effect before its cause (clocks of two processes may differ a little)."""
-    ordered = sorted(events, key=lambda event: event.at)
-    known = {event.id for event in ordered}
+    ordered = sorted(events, key=attrgetter("at"))
+    known = {event.id: place for place, event in enumerate(ordered)}
+    if all(known.get(event.cause or "", -1) < place for place, event in enumerate(ordered)):
+        return ordered
     done: set[str] = set()
     waiting: dict[str, list[Event]] = {}
     result: list[Event] = []

@@ -13,6 +13,7 @@ from typing import Any, Literal
 
 from ds101.errors import Mistake
 from ds101.model.node import Node
+from ds101.model.serialization import walk
 from ds101.model.type_discovery import changeable_globals, unchangeable
 
 ALWAYS = 1_000  # so many runs are all looked at twice
@@ -33,7 +34,7 @@ class DeterminismCheck:
     def __init__(self, classes: dict[str, type[Node]], order_matters: bool) -> None:
         self.order_matters = order_matters
         self.runs = 0
-        self._globals = changeable_globals(*classes.values())
+        self._globals = changeable_globals(walk(list(classes.values())))
         self._as_they_were = deepcopy(self._globals)
 
     def wants_a_second_look(self) -> bool:

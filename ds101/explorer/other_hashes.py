@@ -15,7 +15,7 @@ from __future__ import annotations
 import builtins
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Any
 
 from ds101.model.source_location import is_user_code
@@ -24,12 +24,13 @@ SAME_EVERYWHERE = (int, float, complex)
 _hash = builtins.hash
 
 
-@contextmanager
-def other_hashes(wanted: bool) -> Iterator[None]:
+def other_hashes(wanted: bool) -> AbstractContextManager[None]:
     """If `wanted`, what the reader's code is told by `hash()` is what another process would say."""
-    if not wanted:
-        yield
-        return
+    return _replaced() if wanted else nullcontext()
+
+
+@contextmanager
+def _replaced() -> Iterator[None]:
     builtins.hash = _elsewhere
     try:
         yield

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ds101.explorer.limits import BETWEEN_LOOKS, RUNS_BETWEEN_LOOKS, Limits
@@ -12,6 +10,7 @@ from ds101.explorer.predicates import MemoizedPredicate
 from ds101.explorer.space import Fields, Space, State
 from ds101.explorer.steps import Step
 from ds101.explorer.symmetry import Symmetry
+from ds101.world.collector import without_collections
 
 
 class Broken(NamedTuple):
@@ -172,15 +171,3 @@ class Search:
         while (before := self.seen[path[-1]]) is not None:
             path.append(before)
         return path[::-1]
-
-
-@contextmanager
-def without_collections() -> Iterator[None]:
-    """Millions of small objects without cycles: looking for cycles among them would double the time."""
-    were_on = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if were_on:
-            gc.enable()

@@ -19,6 +19,7 @@ from enum import Enum
 from typing import Any, NoReturn
 
 from ds101.errors import Mistake
+from ds101.model.state import IMMUTABLE
 
 
 def _refusing(*names: str) -> dict[str, Callable[..., NoReturn]]:
@@ -56,6 +57,8 @@ _UNCHANGING = (type(None), bool, int, float, complex, str, bytes, range, Enum, t
 
 def freeze(value: Any, why: str) -> Any:
     """A copy of `value`, all the way down, that says `why` not when somebody tries to change it."""
+    if type(value) in IMMUTABLE:
+        return value
     if type(value) is list:
         return _saying(FrozenList([freeze(one, why) for one in value]), why)
     if type(value) is dict:
@@ -78,6 +81,8 @@ def _frozen_message(message: Any, why: str) -> Any:
 
 def is_frozen(value: Any) -> bool:
     """Whether no part of it can be changed."""
+    if type(value) in IMMUTABLE:
+        return True
     if isinstance(value, FrozenDict):
         return all(map(is_frozen, value.values()))
     if isinstance(value, FrozenList) or type(value) is tuple:

@@ -155,12 +155,12 @@ def _decode_with_care(cls: type[Any], body: Any) -> Any:
     if not isinstance(body, dict):
         raise DecodeError(f"the body of {cls.__name__} is an object, not {body!r}")
     kinds = dict(fields_of(cls))
-    unknown = sorted(set(body) - set(kinds))
-    if unknown:
-        raise DecodeError(f"{cls.__name__} has no field {unknown[0]!r}")
-    for field in fields(cls):
-        if field.name not in body and field.default is MISSING and field.default_factory is MISSING:
-            raise DecodeError(f"{cls.__name__} lacks its field {field.name!r}")
+    if body.keys() != kinds.keys():
+        if unknown := sorted(body.keys() - kinds.keys()):
+            raise DecodeError(f"{cls.__name__} has no field {unknown[0]!r}")
+        for field in fields(cls):
+            if field.name not in body and field.default is MISSING and field.default_factory is MISSING:
+                raise DecodeError(f"{cls.__name__} lacks its field {field.name!r}")
     try:
         return cls(**{name: kinds[name].decode(value) for name, value in body.items()})
     except (Mistake, DecodeError) as error:
@@ -206,6 +206,8 @@ def codec_of_message(cls: type[Any]) -> FieldCodec:
     """A message inside a message: it carries its type, and may be of a subclass."""
 
     def decode(wire: Any) -> Any:
+        if type(wire) is dict and wire.get("type") == cls.__name__ and not cls.__subclasses__():
+            return decode_body(cls, wire.get("body", {}))
         return TypeRegistry(with_subclasses(cls)).decode(wire)
 
     return FieldCodec(cls.__name__, lambda value: isinstance(value, cls), encode, decode)

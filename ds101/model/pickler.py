@@ -10,7 +10,9 @@ True
 from __future__ import annotations
 
 import io
+from functools import reduce
 from inspect import signature
+from operator import or_
 from types import CodeType, FunctionType
 from typing import Any, ForwardRef
 from weakref import WeakKeyDictionary
@@ -24,6 +26,7 @@ from cloudpickle.cloudpickle import (
 
 from ds101.model.annotations import COMPUTED_LATE, make_known
 
+_CODE = (type, FunctionType, CodeType, ForwardRef)  # all that `reducer_override` is there for
 _FILENAME = list(signature(CodeType).parameters).index("filename")
 
 
@@ -47,7 +50,14 @@ class _ValuePickler(Pickler):
     Where the class is known, which is nearly everywhere, it need not be defined anew for each value: that takes 2 ms.
     """
 
+    def __init__(self, file: io.BytesIO) -> None:
+        # One dict: looking an object up in a ChainMap takes longer than pickling it.
+        self.dispatch_table = reduce(or_, reversed(Pickler.dispatch_table.maps))
+        super().__init__(file)
+
     def reducer_override(self, obj: Any) -> Any:
+        if not isinstance(obj, _CODE):
+            return NotImplemented
         if isinstance(obj, type) and not _should_pickle_by_reference(obj):
             if obj not in _definitions:
                 _definitions[obj] = _written(Pickler, obj)

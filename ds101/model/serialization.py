@@ -36,6 +36,7 @@ from ds101.model.code_names import global_names
 from ds101.model.module_names import Arrival, imported_inside, is_defined_in_main, is_local
 from ds101.model.pickler import Pickler
 from ds101.model.source_location import format_line_of
+from ds101.model.state import IMMUTABLE
 from ds101.model.wire import field_types
 
 OPEN_FILES = (io.TextIOWrapper, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.FileIO)
@@ -215,7 +216,8 @@ def walk(value: Any) -> Iterator[Reference]:
             continue
         seen.add(id(use.value))
         yield use
-        todo.extend(reversed(list(_reached_from(use.value))))
+        if type(use.value) not in IMMUTABLE:
+            todo.extend(reversed(list(_reached_from(use.value))))
 
 
 def code_in(value: Any) -> Iterator[CodeType]:
@@ -237,7 +239,7 @@ def _reached_from(one: Any) -> Iterator[Reference]:
         )
     elif isinstance(one, FunctionType) and _is_walked(one):
         names = names_used_by(one.__code__)
-        for name in sorted(global_names(one.__code__) & set(one.__globals__)):
+        for name in sorted(global_names(one.__code__) & one.__globals__.keys()):
             if isinstance(one.__globals__[name], ModuleType):
                 yield from map(Reference, _used_of(one.__globals__[name], names))
             else:

@@ -45,25 +45,35 @@ def check_carriable(where: str, value: Any) -> None:
 
 
 def _first_uncarriable(value: Any) -> Any:
-    if isinstance(value, _SIMPLE) and not isinstance(value, _CODE):
-        return None
-    todo, seen = [value], {id(value)}
-    known: set[type] = set()  # kinds of which each object is as good as its parts
+    todo, seen = [value], set()
+    records: set[type] = set()  # kinds of which each object is as good as its attributes
     while todo:
         one = todo.pop()
-        if type(one) not in known:
-            if isinstance(one, _CODE) or _is_node(one) or not _is_known(one):
+        kind = type(one)
+        if kind in IMMUTABLE or id(one) in seen:
+            continue
+        seen.add(id(one))
+        if kind in records:
+            todo += one.__dict__.values()
+        elif kind is dict:
+            todo += one
+            todo += one.values()
+        elif kind in _CONTAINERS:
+            todo += () if kind is bytearray else one
+        elif not isinstance(one, _SIMPLE):
+            if _is_uncarriable(one):
                 return one
-            if hasattr(one, "__dict__") or isinstance(one, _CONTAINERS):
-                known.add(type(one))
-        factory = one.default_factory if isinstance(one, defaultdict) else None
-        if isinstance(factory, _CODE) and not stands_alone(factory):
-            return one
-        for part in _parts(one):
-            if type(part) not in IMMUTABLE and not isinstance(part, _SIMPLE) and id(part) not in seen:
-                seen.add(id(part))
-                todo.append(part)
+            if hasattr(one, "__dict__") and not isinstance(one, (*_CONTAINERS, Mapping)):
+                records.add(kind)
+            todo += _parts(one)
     return None
+
+
+def _is_uncarriable(one: Any) -> bool:
+    """Whether it is, whatever it holds."""
+    if isinstance(one, defaultdict) and isinstance(one.default_factory, _CODE):
+        return not stands_alone(one.default_factory)
+    return isinstance(one, _CODE) or _is_node(one) or not _is_known(one)
 
 
 def not_copied(error: Exception) -> Mistake:

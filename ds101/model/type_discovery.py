@@ -22,8 +22,13 @@ def discover_types(*classes: type[Node]) -> TypeRegistry:
 
     Raises `Mistake` if two different ones have the same name, or if a field can't be carried.
     """
+    return types_among(walk(list(classes)))
+
+
+def types_among(reached: Iterable[Reference]) -> TypeRegistry:
+    """The same, where it is known what the code reaches."""
     found: dict[type, None] = {}
-    for use in walk(list(classes)):
+    for use in reached:
         if isinstance(use.value, type) and issubclass(use.value, Message | Timer):
             _add(use.value, found)
         if isinstance(use.value, type) and issubclass(use.value, Node):
@@ -81,9 +86,9 @@ def freeze_globals(reached: Iterable[Reference]) -> None:
         use.function.__globals__[use.name] = freeze(use.value, unchangeable(use.name))
 
 
-def changeable_globals(*classes: type[Node]) -> dict[str, Any]:
-    """The lists, dicts and sets among the globals of the nodes' code, by name."""
-    return {use.name: use.value for use in _changeable(walk(list(classes)))}
+def changeable_globals(reached: Iterable[Reference]) -> dict[str, Any]:
+    """The lists, dicts and sets among the globals that code of nodes reaches, by name."""
+    return {use.name: use.value for use in _changeable(reached)}
 
 
 def unchangeable(name: str) -> str:

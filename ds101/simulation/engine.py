@@ -18,9 +18,9 @@ from ds101.event import Event
 from ds101.history import Operation
 from ds101.model.messages import Message, TypeRegistry
 from ds101.model.node import Node, attributes_to_copy
-from ds101.model.serialization import dump, load
+from ds101.model.serialization import dump, load, walk
 from ds101.model.state import not_copied
-from ds101.model.type_discovery import changeable_globals, discover_types, unchangeable
+from ds101.model.type_discovery import changeable_globals, types_among, unchangeable
 from ds101.simulation.event_buffer import EventBuffer
 from ds101.simulation.event_queue import FOREVER
 from ds101.simulation.printing import prefixed
@@ -57,7 +57,8 @@ class SimulatedEngine:
     ) -> None:
         self.lock = RLock()  # actions that happen while a verb waits may call verbs
         self.classes, self.nodes = dict(classes), tuple(classes)
-        self.types: TypeRegistry = discover_types(*classes.values())
+        reached = list(walk(list(classes.values())))
+        self.types: TypeRegistry = types_among(reached)
         self.record = EventBuffer(trace_limit)
         self.network = SimulatedNetwork(classes, self.types, str(seed), latency, self.record)
         self.network.died = self._died
@@ -67,7 +68,7 @@ class SimulatedEngine:
         self.closed = False
         self._numbers: dict[str, int] = {}
         self._fault_numbers = itertools.count(1)
-        self._globals = changeable_globals(*classes.values())
+        self._globals = changeable_globals(reached)
         self.most_events: float = inf
         self.most_bytes: float = inf  # before a world counts as flooded
 

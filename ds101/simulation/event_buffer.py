@@ -11,6 +11,7 @@ import msgspec
 
 from ds101.event import Event, MutableEvent
 from ds101.trace import Trace
+from ds101.world.collector import without_collections
 
 # kind, time, node, clock, cause, source, destination, type, body as JSON, detail
 Entry = tuple[str, float, str, int, int, str, str, str, bytes, str]
@@ -42,20 +43,24 @@ class EventBuffer:
             del entries[:surplus]
         return number
 
+    @without_collections()
     def trace(self, nodes: Sequence[str]) -> Trace:
         """The trace so far."""
         events = self.since(0)
         clients = sorted({event.node for event in events} - set(nodes) - {""})
         return Trace(events, [*nodes, *clients], self.cut)
 
+    @without_collections()
     def since(self, count: int) -> list[Event]:
         """The events after the first `count` of the run, as far as they are still known."""
         first = max(0, count - self.cut)
+        entries = self.entries[first:]
+        bodies = {body: from_json(body) for body in {entry[8] for entry in entries}}  # most stand in several events
         return [
             MutableEvent(
                 f"e{number}", kind, at, node, clock, f"e{cause}" if cause else None, src, dst, type_name,
-                {} if body is NOTHING else from_json(body), detail,
+                bodies[body], detail,
             ).freeze()
             for number, (kind, at, node, clock, cause, src, dst, type_name, body, detail)
-            in enumerate(self.entries[first:], self.cut + first + 1)
+            in enumerate(entries, self.cut + first + 1)
         ]  # fmt: skip

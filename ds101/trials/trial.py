@@ -208,8 +208,9 @@ def _calls(client: str, steps: Any) -> tuple[Call, ...]:
 def _steps_of(calls: Sequence[Call]) -> Generator[Call, Any, None]:
     earlier: list[tuple[Any, Any]] = []
     for call in calls:
-        request = call.request.informed(tuple(earlier)) if isinstance(call.request, Informed) else call.request
-        earlier.append((request, (yield replace(call, request=request))))
+        informed = issubclass(type(call.request), Informed)  # unlike `isinstance`, this is cached
+        made = replace(call, request=call.request.informed(tuple(earlier))) if informed else call
+        earlier.append((made.request, (yield made)))
 
 
 def trial_from(line: str, nodes: Nodes) -> Trial:

@@ -9,6 +9,7 @@
 - handler_run.py       one run of a handler; effects.py: what it asks of its world
 - watching.py          what handlers change in their nodes, for the trace
 - watchdog.py          ends a handler that doesn't end
+- collector.py         pauses the garbage collector
 - clock.py             a node's own clock
 - faults.py            what can go wrong, as values; network.py: what that does to a message
 """

@@ -87,12 +87,14 @@ class Network:
         return way
 
     def _work_out(self, src: str, dst: str) -> Route:
-        faults = self.faults
+        faults, link = self.faults, (base_name(src), base_name(dst))
+        if not faults:
+            return Route(link, False, (), (), False, True)
         cut = any(isinstance(fault, Partition) and fault.cuts(src, dst) for fault in faults.values())
         drops = tuple(name for name, fault in faults.items() if isinstance(fault, Drop) and fault.concerns(src, dst))
         links = tuple(fault for fault in faults.values() if isinstance(fault, Link) and fault.concerns(src, dst))
         held = any(isinstance(fault, Held) and fault.concerns(src, dst) for fault in faults.values())
-        return Route((base_name(src), base_name(dst)), cut, drops, links, held, not (cut or drops or links or held))
+        return Route(link, cut, drops, links, held, not (cut or drops or links or held))
 
     def in_order(self, src: str, dst: str, now: Seconds) -> Seconds:
         """After the latency, but not before what is under way on this link."""

@@ -19,7 +19,13 @@ def run_workload(engine: Engine, workload: Workload, timeout: Seconds) -> list[O
     runs = [_Run(engine, name, steps, timeout) for name, steps in workload.items()]
     for run in runs:
         run.advance(None)
-    engine.run_until(lambda: all(run.finished for run in runs), None)
+
+    def are_finished() -> bool:  # asked after every event
+        while runs and runs[-1].finished:
+            runs.pop()
+        return not runs
+
+    engine.run_until(are_finished, None)
     engine.check()
     return engine.operations[first:]
 
