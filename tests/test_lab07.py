@@ -7,9 +7,10 @@ from typing import Any
 
 import pytest
 
-from autograder.mutants import reference
+from autograder.mutants import parts_of, reference, reference_source
 from ds101 import Cluster, Simulation
 from ds101.history import History, Operation
+from ds101.labs import judge
 from ds101.labs.lab07 import COUNT, PAGES, Task, Wait, deploy, half_a_file
 from ds101.labs.lab07.coordinating import a_straggler_holds_up_nobody, first_map_then_reduce, many_hands
 from ds101.labs.lab07.given import Append, Contents, Done, Finished, Read, Rename, Renamed
@@ -48,6 +49,15 @@ def test_a_file_has_any_name_and_any_text_and_gets_a_new_name_in_one_step(tmp_pa
         assert world.call("files", Read(["../draft", "..", "new", "never"], MAP)) == Contents([odd], MAP)
     assert [path.name for path in tmp_path.iterdir()] == ["files"]
     assert any(folder.iterdir()) == in_folder
+
+
+@pytest.mark.cluster
+def test_a_worker_whose_writes_are_too_long_for_the_trace_of_real_processes_keeps_its_points() -> None:
+    draft = 'f"{file} by {self.id}, attempt {attempt}"'
+    assert draft in reference_source("lab07")
+    source = reference_source("lab07").replace(draft, f"{draft}.ljust(2_100)")
+    report = judge("lab07", *parts_of("lab07", source, "long names")[1:])
+    assert report.points == report.most, report.text()
 
 
 # Runs written by hand: what is said of them, or "" if nothing stands against them

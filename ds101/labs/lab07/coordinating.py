@@ -5,7 +5,7 @@ from __future__ import annotations
 from ds101.checks.answer import CheckResult, broken, holds, inconclusive
 from ds101.labs.lab07.given import Done, Task, group
 from ds101.labs.lab07.members import Hand
-from ds101.labs.lab07.reading import difference, files_of, settings_of, waited_in_vain
+from ds101.labs.lab07.reading import difference, files_of, hides_a_write, settings_of, waited_in_vain
 from ds101.labs.lab07.runs import COORDINATORS, TOGETHER
 from ds101.labs.lab07.working import done_means_done, nobody_sees_half_a_file
 from ds101.labs.specification import property_of
@@ -102,6 +102,8 @@ def the_result_of_one_program(run: Run) -> CheckResult:
         for answer in answers:
             if answer.verdict is verdict:
                 return answer
+    if any(map(hides_a_write, run.trace)):
+        return inconclusive("A worker wrote more at once than the trace of real processes keeps.")
     job, (*_, (_, files)) = settings_of(run), files_of(run)
     outputs = [file for task in job.tasks("reduce") for file in job.outputs(task)]
     due = {key: [value] for key, value in job.JOB.run(job.INPUT).items()}

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from itertools import takewhile
 from typing import Any
 
-from ds101.event import Event
+from ds101.event import NOT_KEPT, Event
 from ds101.labs.lab07.files import Memory
 from ds101.labs.lab07.given import COORDINATOR, FILES, Finished
 from ds101.trials import Run
@@ -16,10 +17,15 @@ def settings_of(run: Run) -> Any:
     return object.__new__(run.classes[FILES])
 
 
+def hides_a_write(event: Event) -> bool:
+    """Whether files change in a way that nobody can tell: real processes keep no fields of long messages."""
+    return event.type in ("Append", "Rename") and NOT_KEPT in event.body
+
+
 def files_of(run: Run) -> Iterator[tuple[Event, Memory]]:
-    """Each event, with the files as they were after it."""
+    """Each event, with the files as they were after it, as long as these are known."""
     files = Memory()
-    for event in run.trace:
+    for event in takewhile(lambda event: not hides_a_write(event), run.trace):
         if event.kind == "deliver" and event.node == FILES and event.type == "Append":
             files.append(**event.body)
         elif event.kind == "deliver" and event.node == FILES and event.type == "Rename":
