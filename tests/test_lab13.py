@@ -120,6 +120,17 @@ def test_after_a_crash_in_the_middle_of_a_handler_either_state_is_right() -> Non
         assert a_followers_log.check(answered(*died)).verdict is HOLDS
 
 
+def test_a_wrong_vote_after_such_a_crash_does_not_count_against_the_log() -> None:
+    died = [(sends(1, (0, 0), 1, 1), None), ("crash", None)]
+    run = answered(*died, (RequestVote(1, 0, 0), Vote(1, True)), (sends(1, (2, 1)), YES))
+    assert a_followers_log.check(run).verdict is HOLDS
+
+
+def test_entries_that_it_may_have_taken_wrongly_in_such_a_crash_do_not_count_against_its_votes() -> None:
+    run = answered((sends(2, (1, 1), 2), None), ("crash", None), (RequestVote(2, 1, 1), Vote(2, False)))
+    assert a_followers_vote.check(run).verdict is HOLDS
+
+
 # Leaders
 
 

@@ -5,10 +5,11 @@ from collections.abc import Callable, Sequence
 import pytest
 
 from autograder.mutants import REFERENCE, Mutant, labs, mutants_of, right_solutions
-from autograder.mutants.false_positives import false_positives
+from autograder.mutants.agreement import compare, disagreements, is_simulated
+from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.judged import Judged, Task, judged_apart
 from autograder.mutants.score import LEAST, scores, stale
-from ds101.labs.specification import find_lab
+from ds101.labs.specification import Effort, find_lab
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(7200)]
 QUICK = 2  # wrong solutions of a lab that are judged in `make test`, spread over its list
@@ -60,11 +61,25 @@ def test_what_a_wrong_solution_breaks_does_not_depend_on_the_seed(count: Callabl
         assert one.broken == listed[one.task.lab, one.task.solution], f"{one.task}\n{one.text}"
 
 
+@pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
+def test_what_grading_takes_with_any_of_20_seeds_the_notebook_takes(lab: str, count: Callable[[int, int], int]) -> None:
+    if not count(0, 1):
+        pytest.skip("takes long: in make soak")
+    assert [one for one in disagreements(mutants_of(lab)) if one] == []
+
+
+def test_a_notebook_that_looks_at_too_little_is_found_to_disagree() -> None:
+    (mutant,) = (one for one in mutants_of("lab10") if one.name == "its own is enough")  # it takes five nodes to show
+    orders, days = Effort(worlds=frozenset({"orders"})), Effort(worlds=frozenset({"simulation"}))
+    (sentence,) = compare(mutant, grading=days, notebook=orders)
+    assert sentence.startswith("lab10, its own is enough: only grading breaks 'linearizable'")
+
+
 @pytest.mark.parametrize("lab", labs())
 def test_right_solutions_never_break_a_property(lab: str, count: Callable[[int, int], int]) -> None:
     if not count(0, 1):
         pytest.skip("takes long: in make soak")  # what follows is as good as one seed
-    assert not list(false_positives(lab, seeds=300, real=50))
+    assert not list(false_positives(lab, *SOAK))
 
 
 @pytest.mark.parametrize("lab", labs())

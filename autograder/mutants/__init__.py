@@ -10,6 +10,7 @@ judges the right solutions with every mistake that a rule makes of them, and pri
 - labNN_trivial.py       solutions that do as good as nothing; trivial_solutions.py makes parts of them
 - rules.py               mistakes made by rule
 - score.py               how many of the others are caught
+- agreement.py           whether the notebook takes every point that grading takes
 - judged.py              judging solutions in processes of their own
 - false_positives.py     right solutions that are accused
 """
@@ -61,7 +62,17 @@ class Mutant:
         return tuple(part for part in parts if self.part in ("", part.__name__))
 
     def __repr__(self) -> str:
-        return f"<mutant {self.name}: {self.mistake}>"
+        return f"<mutant {self.mistake}>"
+
+
+def listed(lab: str, mistake: str, edits: Mapping[str, str], *breaks: str, alone: bool = False) -> Mutant:
+    """A mutant as its lab lists it: what stands before the first colon of `mistake` is its name.
+
+    `alone`: only the part is judged whose properties it breaks.
+    """
+    found = find_lab(lab)
+    (part,) = {found.last_part_of(found.property(title)) for title in breaks} if alone and breaks else {""}
+    return Mutant(lab, mistake.partition(":")[0], f"{mistake[0].upper()}{mistake[1:]}.", edits, frozenset(breaks), part)
 
 
 def reference_source(lab: str) -> str:

@@ -1,7 +1,8 @@
 """The table of wrong solutions: which properties caught each, after how much, and whether right ones are ever accused.
 
 `python -m autograder.mutants [--soak] [LAB ...]` fails on a mutant that lives or is caught otherwise than listed, and
-on any false alarm. With `--by-rule` it makes mistakes by rule instead, and fails if too few of them are caught.
+on any false alarm. With `--by-rule` it makes mistakes by rule instead, and fails if too few of them are caught. With
+`--agreement` it fails if grading takes a point from a listed one that the notebook gives it.
 """
 
 from __future__ import annotations
@@ -14,12 +15,12 @@ from rich.progress import track
 from rich.table import Table
 
 from autograder.mutants import Mutant, designs, labs, mutants_of
-from autograder.mutants.false_positives import false_positives
+from autograder.mutants.agreement import SEEDS, disagreements, is_simulated
+from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.judged import Judged, Task, judged_apart
 from autograder.mutants.score import LEAST, scores
 
 QUICK = (3, 1)  # simulated runs, and runs on real processes, without a false alarm, at least
-SOAK = (300, 50)
 
 
 def main() -> int:
@@ -27,7 +28,10 @@ def main() -> int:
     parser.add_argument("labs", nargs="*", default=labs(), metavar="LAB")
     parser.add_argument("--soak", action="store_true", help="look for false alarms on many seeds")
     parser.add_argument("--by-rule", action="store_true", help="judge right solutions with mistakes made by rule")
+    parser.add_argument("--agreement", action="store_true", help=f"compare the notebook with {SEEDS} seeds of grading")
     options = parser.parse_args()
+    if options.agreement:
+        return print_disagreements(options.labs)
     if options.by_rule:
         return print_scores(options.labs)
     console, wrong = Console(), 0
@@ -67,6 +71,22 @@ def print_scores(of: list[str]) -> int:
                 console.print(f"missed: {score.solution}, {change}", highlight=False, markup=False, soft_wrap=True)
         too_few |= caught < LEAST * mistakes
     return 1 if too_few else 0
+
+
+def print_disagreements(of: list[str]) -> int:
+    """How many wrong solutions lose no more in grading than in the notebook, with what the others lose."""
+    differ = 0
+    for lab in of:
+        if not is_simulated(lab):
+            print(f"{lab} is left out: it has no simulated runs.")
+            continue
+        mutants = mutants_of(lab)
+        found = [one for one in track(disagreements(mutants), lab, len(mutants), transient=True) if one]
+        print(f"{lab}: {len(mutants) - len(found)} of {len(mutants)} lose no more in grading than in the notebook.")
+        for sentences in found:
+            print(*sentences, sep="\n")
+        differ += len(found)
+    return 1 if differ else 0
 
 
 def in_words(mutant: Mutant, one: Judged) -> str:

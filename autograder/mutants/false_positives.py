@@ -8,24 +8,30 @@ from contextlib import contextmanager
 
 from autograder.mutants import right_solutions
 from autograder.mutants.judged import CORES, Judged, Task, judged_apart
+from autograder.mutants.score import DAYS
 from ds101.labs.specification import find_lab
 from ds101.labs.worlds import judge_in_worlds
 
+SOAK = (1000, 50)  # simulated runs, and runs on real processes
+
 
 def false_positives(lab: str, seeds: int, real: int) -> Iterator[str]:
-    """A sentence for each alarm, over at least so many simulated runs, and so many on real processes, all cores busy.
+    """A sentence for each alarm. Each right solution has so many simulated runs at least; then they take turns at so
+    many on real processes, all cores busy.
 
     For a lab that is not judged in worlds, `real` counts judgings.
     """
-    in_worlds = find_lab(lab).judging is judge_in_worlds
-    if in_worlds:
-        yield from _find(lab, seeds, frozenset({"orders", "simulation"}), first_seed=100, at_once=CORES)
+    in_worlds, names = find_lab(lab).judging is judge_in_worlds, list(right_solutions(lab))
+    for name in names if in_worlds else ():
+        yield from _find(lab, [name], seeds, DAYS, first_seed=100, at_once=CORES)
     with busy_cores():
-        yield from _find(lab, real, frozenset({"processes"} if in_worlds else ()), first_seed=500, at_once=1)
+        yield from _find(lab, names, real, frozenset({"processes"} if in_worlds else ()), first_seed=500, at_once=1)
 
 
-def _find(lab: str, at_least: int, worlds: frozenset[str], first_seed: int, at_once: int) -> Iterator[str]:
-    names, runs, seed = list(right_solutions(lab)), 0, first_seed
+def _find(
+    lab: str, names: list[str], at_least: int, worlds: frozenset[str], first_seed: int, at_once: int
+) -> Iterator[str]:
+    runs, seed = 0, first_seed
     while runs < at_least:
         seeds = range(seed, seed + at_once)
         tasks = [Task(lab, names[one % len(names)], one, size=2, worlds=worlds) for one in seeds]

@@ -5,6 +5,7 @@ Solutions are judged in processes of their own, several at a time: the worlds of
 
 from __future__ import annotations
 
+import gc
 import multiprocessing
 import time
 from collections.abc import Iterator, Sequence
@@ -18,7 +19,7 @@ from autograder.mutants.rules import changes_of
 from ds101.labs import judge
 from ds101.labs.checking import reports
 from ds101.labs.report import Report
-from ds101.labs.specification import Effort, find_lab
+from ds101.labs.specification import Effort, Property, find_lab
 from ds101.labs.worlds import judge_in_worlds
 from ds101.model.serialization import walk
 from ds101.processes.capacity import capacity
@@ -56,9 +57,14 @@ class Task:
 
 def _touched(lab: str, parts: tuple[Any, ...], name: str) -> tuple[Any, ...]:
     """The parts that a property needs which can notice a change in the class or function of this name."""
-    reach = {part.__name__ for part in parts if any(_is_called(use.value, name) for use in walk([part]))}
-    needed = {part for one in find_lab(lab).properties if reach & set(one.needs) for part in one.needs}
+    needed = {part for one in noticing(lab, parts, name) for part in one.needs}
     return tuple(part for part in parts if part.__name__ in needed) or parts
+
+
+def noticing(lab: str, parts: tuple[Any, ...], name: str) -> list[Property]:
+    """The properties whose parts reach the class or function of this name."""
+    reach = {part.__name__ for part in parts if any(_is_called(use.value, name) for use in walk([part]))}
+    return [one for one in find_lab(lab).properties if reach & set(one.needs)]
 
 
 def _is_called(thing: Any, name: str) -> bool:
@@ -116,11 +122,16 @@ def _looked(report: Report) -> str:
 def judged_apart(tasks: Sequence[Task], at_once: int = 0) -> Iterator[Judged]:
     """Judge solutions in processes of their own, so many at once, in the order of the tasks."""
     in_worlds = any(find_lab(task.lab).judging is judge_in_worlds for task in tasks)
-    workers = at_once or (CORES if in_worlds else 2 * CORES)
-    with ProcessPoolExecutor(workers, multiprocessing.get_context("spawn"), _begin) as pool:
+    with worker_pool(at_once or (CORES if in_worlds else 2 * CORES)) as pool:
         yield from pool.map(judged, tasks)
+
+
+def worker_pool(workers: int = CORES) -> ProcessPoolExecutor:
+    """Fresh processes that end with this one."""
+    return ProcessPoolExecutor(workers, multiprocessing.get_context("spawn"), _begin)
 
 
 def _begin() -> None:
     """A worker would wait for ever for what a killed parent does not send."""
     kill_on_parent_exit(multiprocessing.parent_process())
+    gc.freeze()  # the collector needn't go through all modules again and again

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 # What needs a Decoder that gives out something. Where that or encode is merely wrong, ours take their place.
 LISTENING = {
@@ -16,10 +18,7 @@ LISTENING = {
 # What needs a right Decoder on short, well-behaved streams.
 CUTTING = {"split frames", "any cutting"}
 
-
-def mutant(name: str, mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    return Mutant("lab01", name, mistake, edits, frozenset(breaks))
-
+mutant = partial(listed, "lab01")
 
 FIX_DEADLINE = "    deadline = time.monotonic() + timeout\n"
 ACCEPT = "    while True:\n        connection, _"
@@ -35,14 +34,12 @@ READ_ONCE = """\
 
 MUTANTS = [
     mutant(
-        "counts characters",
-        "Counts the characters of the message where the header counts its bytes.",
+        "counts characters: counts the characters of the message where the header counts its bytes",
         {"len(payload).to_bytes": "len(message).to_bytes"},
         "one frame a message",
     ),
     mutant(
-        "little end first",
-        "Writes and reads the length with its least significant byte first, as most processors do.",
+        "little end first: writes and reads the length with its least significant byte first, as most processors do",
         {'to_bytes(4, "big")': 'to_bytes(4, "little")', 'self.waiting[:4], "big"': 'self.waiting[:4], "little"'},
         "one frame a message",
         "split frames",
@@ -54,34 +51,30 @@ MUTANTS = [
         "work in proportion",
     ),
     mutant(
-        "refuses the limit itself",
-        "Refuses a message of exactly LIMIT bytes, because it compares with >=.",
+        "refuses the limit itself: refuses a message of exactly LIMIT bytes, because it compares with >=",
         {"if len(payload) > LIMIT": "if len(payload) >= LIMIT"},
         "one frame a message",
     ),
     mutant(
-        "sends anything",
-        "Forgets the limit when sending.",
+        "sends anything: forgets the limit when sending",
         {"if len(payload) > LIMIT": "if False"},
         "nothing too large is sent",
     ),
     mutant(
-        "limits characters",
-        "Compares the limit with the number of characters.",
+        "limits characters: compares the limit with the number of characters",
         {"if len(payload) > LIMIT": "if len(message) > LIMIT"},
         "nothing too large is sent",
     ),
     mutant(
-        "takes each piece for a frame",
-        "Decodes what one read brought, and forgets what was left of it.",
+        "takes each piece for a frame: decodes what one read brought, and forgets what was left of it",
         {"self.waiting += data": "self.waiting = bytearray(data)"},
         *CUTTING,
         "hostile lengths",
         "work in proportion",
     ),
     mutant(
-        "joins two pieces only",
-        "Keeps the piece before this one, but not those before that: a frame that spans three reads is lost.",
+        "joins two pieces only: keeps the piece before this one, but not those before that; a frame that spans three "
+        "reads is lost",
         {
             "self.waiting = bytearray()": "self.last, self.waiting = 0, bytearray()",
             "self.waiting += data": "self.waiting, self.last = self.waiting[-self.last or None :] + data, len(data)",
@@ -91,24 +84,22 @@ MUTANTS = [
         "work in proportion",
     ),
     mutant(
-        "one message a piece",
-        "Looks for a message once for each piece, with if instead of while.",
+        "one message a piece: looks for a message once for each piece, with if instead of while",
         {"while (payload := self.next_payload()) is not None": "if (payload := self.next_payload()) is not None"},
         "joined frames",
         "any cutting",
         "work in proportion",
     ),
     mutant(
-        "throws the rest away",
-        "Empties its buffer when it has taken a message out, and with it the beginning of the next frame.",
+        "throws the rest away: empties its buffer when it has taken a message out, and with it the beginning of the "
+        "next frame",
         {"del self.waiting[: 4 + length]": "self.waiting.clear()"},
         "joined frames",
         "any cutting",
         "work in proportion",
     ),
     mutant(
-        "loses the tail",
-        "Waits for more bytes than the frame has, so the last message of a stream never comes out.",
+        "loses the tail: waits for more bytes than the frame has, so the last message of a stream never comes out",
         {"if len(self.waiting) < 4 + length": "if len(self.waiting) <= 4 + length"},
         "split frames",
         "joined frames",
@@ -118,8 +109,7 @@ MUTANTS = [
         "work in proportion",
     ),
     mutant(
-        "half a header is a header",
-        "Unpacks the length although fewer than 4 bytes have arrived.",
+        "half a header is a header: unpacks the length although fewer than 4 bytes have arrived",
         {
             "if len(self.waiting) < 4:": "if not self.waiting:",
             'int.from_bytes(self.waiting[:4], "big")': '__import__("struct").unpack(">I", self.waiting[:4])[0]',
@@ -129,32 +119,28 @@ MUTANTS = [
         "death mid-frame",
     ),
     mutant(
-        "trusts the header",
-        "Believes a header that announces 4 GiB, and waits for them.",
+        "trusts the header: believes a header that announces 4 GiB, and waits for them",
         {"if length > LIMIT": "if False"},
         "hostile lengths",
     ),
     mutant(
-        "checks the limit too late",
-        "Checks the limit when the whole frame is there, so whoever announces 4 GiB is waited for.",
+        "checks the limit too late: checks the limit when the whole frame is there, so whoever announces 4 GiB is "
+        "waited for",
         {"if length > LIMIT": "if length > LIMIT and len(self.waiting) >= 4 + length"},
         "hostile lengths",
     ),
     mutant(
-        "any bytes are text",
-        "Puts a question mark where the bytes are no UTF-8, and goes on.",
+        "any bytes are text: puts a question mark where the bytes are no UTF-8, and goes on",
         {'messages.append(payload.decode("utf-8"))': 'messages.append(payload.decode("utf-8", "replace"))'},
         "bytes that are no text",
     ),
     mutant(
-        "a death is a goodbye",
-        "Takes every end of the stream for a clean one.",
+        "a death is a goodbye: takes every end of the stream for a clean one",
         {"if self.waiting:": "if False:"},
         "death mid-frame",
     ),
     mutant(
-        "never gives out a message",
-        "Keeps all bytes, and returns no message.",
+        "never gives out a message: keeps all bytes, and returns no message",
         {"            messages.append(payload": "            str(payload"},
         *CUTTING,
         "joined frames",
@@ -162,8 +148,7 @@ MUTANTS = [
         *LISTENING,
     ),
     mutant(
-        "copies and copies",
-        "Keeps its bytes in a bytes object, which is copied as a whole for each piece that arrives.",
+        "copies and copies: keeps its bytes in a bytes object, which is copied as a whole for each piece that arrives",
         {
             "self.waiting = bytearray()": 'self.waiting = b""',
             "del self.waiting[: 4 + length]": "self.waiting = self.waiting[4 + length :]",
@@ -171,8 +156,7 @@ MUTANTS = [
         "work in proportion",
     ),
     mutant(
-        "reads once",
-        "Calls recv once, and takes what it brings for the whole reply.",
+        "reads once: calls recv once, and takes what it brings for the whole reply",
         {
             READ_ONCE: """\
     connection.settimeout(time_left(deadline))
@@ -185,8 +169,7 @@ MUTANTS = [
         "a dead peer is no reply",
     ),
     mutant(
-        "a silent peer is waited for",
-        "Sets no timeout in the client, so that a silent peer is waited for for ever.",
+        "a silent peer is waited for: sets no timeout in the client, so that a silent peer is waited for for ever",
         {
             "connection.settimeout(timeout)\n    connection.sendall": "connection.sendall",
             "connection.settimeout(time_left(deadline))": "pass",
@@ -194,20 +177,18 @@ MUTANTS = [
         "a deadline is a deadline",
     ),
     mutant(
-        "each byte gives new time",
-        "Gives every recv the whole timeout again, so that a peer that drips is never late.",
+        "each byte gives new time: gives every recv the whole timeout again, so that a peer that drips is never late",
         {"connection.settimeout(time_left(deadline))": "connection.settimeout(timeout)"},
         "a deadline is a deadline",
     ),
     mutant(
-        "the clock starts after sending",
-        "Fixes the deadline when the message is out, so that a peer which reads late brings new time.",
+        "the clock starts after sending: fixes the deadline when the message is out, so that a peer which reads late "
+        "brings new time",
         {"    decoder = Decoder()\n    while True:": f"{FIX_DEADLINE}    decoder = Decoder()\n    while True:"},
         "a deadline is a deadline",
     ),
     mutant(
-        "always waits for a second",
-        "Waits for a second, whatever the timeout is, in the client and in the server.",
+        "always waits for a second: waits for a second, whatever the timeout is, in the client and in the server",
         {
             FIX_DEADLINE: f"    timeout = 1.0\n{FIX_DEADLINE}",
             "    connection.settimeout(timeout)\n    decoder": "    connection.settimeout(1.0)\n    decoder",
@@ -216,8 +197,7 @@ MUTANTS = [
         "silence is bounded",
     ),
     mutant(
-        "sends what fits",
-        "Uses send in place of sendall, in the client and in the server, and ignores how much it sent.",
+        "sends what fits: uses send in place of sendall, in the client and in the server, and ignores how much it sent",
         {
             "connection.sendall(encode(message))\n    decoder": "connection.send(encode(message))\n    decoder",
             "            connection.sendall(encode(message))": "            connection.send(encode(message))",
@@ -226,45 +206,39 @@ MUTANTS = [
         "echo",
     ),
     mutant(
-        "spins on a dead peer",
-        "Does not look for the end of the stream: recv returns b'' again and again.",
+        "spins on a dead peer: does not look for the end of the stream; recv returns b'' again and again",
         {"if not data:": "if False:"},
         "a dead peer is no reply",
     ),
     mutant(
-        "a dead peer says nothing",
-        "Returns an empty reply when the connection ends.",
+        "a dead peer says nothing: returns an empty reply when the connection ends",
         {'            raise Truncated("the connection ended before the reply was complete")': '            return ""'},
         "a dead peer is no reply",
     ),
     mutant(
-        "one client kills the server",
-        "Catches nothing: the first client that breaks a rule ends the server.",
+        "one client kills the server: catches nothing; the first client that breaks a rule ends the server",
         {"except (OSError, ValueError)": "except ZeroDivisionError"},
         "a bad client harms only itself",
         "silence is bounded",
     ),
     mutant(
-        "forgets that text may be no text",
-        "Catches the errors of framing and of sockets, but not that of bytes that are no UTF-8.",
+        "forgets that text may be no text: catches the errors of framing and of sockets, but not that of bytes that "
+        "are no UTF-8",
         {"except (OSError, ValueError)": "except (OSError, FrameTooLarge)"},
         "a bad client harms only itself",
     ),
     mutant(
-        "waits for silent clients",
-        "Sets no timeout on the connections that it accepts.",
+        "waits for silent clients: sets no timeout on the connections that it accepts",
         {"    connection.settimeout(timeout)\n    decoder": "    decoder"},
         "silence is bounded",
     ),
     mutant(
-        "waits for clients, too",
-        "Sets the timeout on the listener, so that the server ends when nobody comes.",
+        "waits for clients, too: sets the timeout on the listener, so that the server ends when nobody comes",
         {ACCEPT: f"    listener.settimeout(timeout)\n{ACCEPT}"},
         "silence is bounded",
     ),
     mutant(
-        "a visit has an end",
-        "Gives each client `timeout` seconds for all that it has to say.",
+        "a visit has an end: gives each client `timeout` seconds for all that it has to say",
         {
             "    connection.settimeout(timeout)\n    decoder": f"{FIX_DEADLINE}    decoder",
             "    while data := connection.recv(65536)": (
@@ -274,8 +248,8 @@ MUTANTS = [
         "silence is bounded",
     ),
     mutant(
-        "one Decoder for all",
-        "Makes its Decoder once, so that what one client left unfinished begins the next one's stream.",
+        "one Decoder for all: makes its Decoder once, so that what one client left unfinished begins the next one's "
+        "stream",
         {
             ACCEPT: f"    decoder = Decoder()\n{ACCEPT}",
             "echo(connection, timeout)\n            except": "echo(connection, timeout, decoder)\n            except",
@@ -286,23 +260,20 @@ MUTANTS = [
         "silence is bounded",
     ),
     mutant(
-        "serves one client",
-        "Forgets the outer loop: returns when its first client leaves.",
+        "serves one client: forgets the outer loop; returns when its first client leaves",
         {ACCEPT: "    for _ in range(1):\n        connection, _"},
         "echo",
         "a bad client harms only itself",
         "silence is bounded",
     ),
     mutant(
-        "answers each client once",
-        "Reads once from each client, answers, and hangs up.",
+        "answers each client once: reads once from each client, answers, and hangs up",
         {"while data := connection.recv(65536)": "if data := connection.recv(65536)"},
         "echo",
         "silence is bounded",
     ),
     mutant(
-        "does nothing",
-        "Accepts clients and never says a word.",
+        "does nothing: accepts clients and never says a word",
         {"    while data := connection.recv(65536)": "    while connection.recv(65536) and (data := b'')"},
         "echo",
         "a bad client harms only itself",
@@ -312,16 +283,14 @@ MUTANTS = [
 
 RIGHT = [
     mutant(
-        "reads byte by byte",
-        "Reads 1 byte at a time, in the client and in the server: slow, and right.",
+        "reads byte by byte: reads 1 byte at a time, in the client and in the server; slow, and right",
         {
             "        data = connection.recv(65536)": "        data = connection.recv(1)",
             "while data := connection.recv(65536)": "while data := connection.recv(1)",
         },
     ),
     mutant(
-        "writes byte by byte",
-        "Sends 1 byte at a time, in the client and in the server.",
+        "writes byte by byte: sends 1 byte at a time, in the client and in the server",
         {
             "    connection.sendall(encode(message))\n    decoder": (
                 "    for byte in encode(message):\n        connection.settimeout(time_left(deadline))\n"

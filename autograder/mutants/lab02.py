@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 READS = """\
         saved = self.storage.get("state", {"charges": {}, "answers": {}})
@@ -89,34 +91,27 @@ IS_MEANT_FOR_ME = """\
             return
         if self.is_new(request):
             """
+TWICE = ("carried out once", "cancelled for good", "at most once", "failed is final")
+LATE = ("by its deadline", "by its deadline, without storage")
+NOT_FINAL = ("failed is final", "failed is final, without storage")
+UNDONE = ("answered is kept", "done is done")
 
-
-def mutant(name: str, mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    return Mutant("lab02", name, mistake, edits, frozenset(breaks))
-
+mutant = partial(listed, "lab02")
 
 MUTANTS = [
     mutant(
-        "does what it is asked",
-        "Charges whenever a request comes, also when it has come before.",
+        "does what it is asked: charges whenever a request comes, also when it has come before",
         {CARRIES_OUT: CARRIES_OUT.replace("self.is_new(request)", "True")},
-        "carried out once",
-        "cancelled for good",
-        "at most once",
-        "failed is final",
+        *TWICE,
     ),
     mutant(
-        "remembers in memory only",
-        "Stores the charges, but keeps its answers in memory: after a crash it takes each repetition for new.",
+        "remembers in memory only: stores the charges, but keeps its answers in memory; after a crash it takes each "
+        "repetition for new",
         {'self.answers = dict(saved["answers"])': "self.answers = {}"},
-        "carried out once",
-        "cancelled for good",
-        "at most once",
-        "failed is final",
+        *TWICE,
     ),
     mutant(
-        "stores nothing",
-        "Keeps charges and answers in memory: a crash undoes what it has answered.",
+        "stores nothing: keeps charges and answers in memory; a crash undoes what it has answered",
         {SAVES: ""},
         "cancelled for good",
         "answered is kept",
@@ -124,45 +119,36 @@ MUTANTS = [
         "done is done",
     ),
     mutant(
-        "stores no cancel",
-        "Stores what it has carried out, and keeps in memory what was cancelled: after a crash it carries that out.",
+        "stores no cancel: stores what it has carried out, and keeps in memory what was cancelled; after a crash it "
+        "carries that out",
         {SAVES: SAVES_REPLIES},
         "cancelled for good",
     ),
     mutant(
-        "effect first, then the reply",
-        "Stores the charge and the answer in two writes: killed in between, it has charged and does not know for whom.",
+        "effect first, then the reply: stores the charge and the answer in two writes; killed in between, it has "
+        "charged and does not know for whom",
         {READS: READS_TWO_KEYS, SAVES: SAVES_CHARGES + SAVES_ANSWERS},
-        "carried out once",
-        "cancelled for good",
-        "at most once",
-        "failed is final",
+        *TWICE,
     ),
     mutant(
-        "the reply first, then the effect",
-        "The same two writes the other way round: killed in between, it replies to what it has never done.",
+        "the reply first, then the effect: the same two writes the other way round; killed in between, it replies to "
+        "what it has never done",
         {READS: READS_TWO_KEYS, SAVES: SAVES_ANSWERS + SAVES_CHARGES},
-        "answered is kept",
-        "done is done",
+        *UNDONE,
     ),
     mutant(
-        "has told you once",
-        "Drops what it has carried out before: a reply that is lost is lost.",
+        "has told you once: drops what it has carried out before; a reply that is lost is lost",
         {ANSWERS_ALWAYS: ANSWERS_ONCE},
         "every request is answered",
     ),
     mutant(
-        "takes what is old for new",
-        "Asks whether the number is another one than the latest, not whether it is higher.",
+        "takes what is old for new: asks whether the number is another one than the latest, not whether it is higher",
         {"request.number > known.number": "request.number != known.number"},
-        "carried out once",
-        "cancelled for good",
-        "at most once",
-        "failed is final",
+        *TWICE,
     ),
     mutant(
-        "one memory for all clients",
-        "Keeps one latest answer for all clients together, so that the number of one hides that of another.",
+        "one memory for all clients: keeps one latest answer for all clients together, so that the number of one "
+        "hides that of another",
         {
             "known = self.answers.get(request.client)": 'known = self.answers.get("latest")',
             "self.answers[request.client] = answer": 'self.answers["latest"] = answer',
@@ -175,14 +161,12 @@ MUTANTS = [
         "done is done",
     ),
     mutant(
-        "minus one for unknown",
-        "Says that a card has been charged -1 times when it does not know it.",
+        "minus one for unknown: says that a card has been charged -1 times when it does not know it",
         {READS_A_CARD: READS_A_CARD.replace("card, 0)", "card, -1)")},
         "every request is answered",
     ),
     mutant(
-        "never forgets",
-        "Keeps the answer to every operation, for ever.",
+        "never forgets: keeps the answer to every operation, for ever",
         {
             "self.answers[request.client] = answer": "self.answers[request.client] = answer; self.all += [answer]",
             READS: READS + "        self.all = []\n",
@@ -190,24 +174,19 @@ MUTANTS = [
         "memory stays small",
     ),
     mutant(
-        "a cancel leaves no trace",
-        "Answers Cancelled, and does not remember it: the late request is carried out.",
+        "a cancel leaves no trace: answers Cancelled, and does not remember it; the late request is carried out",
         {CANCELS: CANCELS_WITHOUT_TRACE},
         "cancelled for good",
         "failed is final",
     ),
     mutant(
-        "cancels what is done",
-        "Answers Cancelled also to what it has carried out.",
+        "cancels what is done: answers Cancelled also to what it has carried out",
         {CANCELS: CANCELS_ANYTHING},
-        "carried out once",
-        "cancelled for good",
-        "at most once",
-        "failed is final",
+        *TWICE,
     ),
     mutant(
-        "a new number for each try",
-        "Counts on when it asks again, so that the server takes each try for another operation.",
+        "a new number for each try: counts on when it asks again, so that the server takes each try for another "
+        "operation",
         {
             ASKS_AGAIN: ASKS_AGAIN + "        self.number += 1\n",
             CANCELS_TIMERS: "            [self.cancel_timer(timer(number)) for number in range(self.number + 1)]\n",
@@ -218,8 +197,7 @@ MUTANTS = [
         "failed is final, without storage",
     ),
     mutant(
-        "any answer is mine",
-        "Takes whatever answer comes for the answer to the operation under way.",
+        "any answer is mine: takes whatever answer comes for the answer to the operation under way",
         {"self.passenger is not None and answer.number == self.number": "self.passenger is not None"},
         "its own reply",
         "failed is final",
@@ -228,100 +206,84 @@ MUTANTS = [
         "failed is final, without storage",
     ),
     mutant(
-        "asks once",
-        "Never asks again.",
+        "asks once: never asks again",
         {"        self.set_timer(RetryDue(self.number), after=RETRY)\n": ""},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "waits for ever",
-        "Has no deadline: while the server is away, it asks and asks.",
+        "waits for ever: has no deadline; while the server is away, it asks and asks",
         {"        self.set_timer(Deadline(self.number), after=charge.within)\n": ""},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "tells it again",
-        "Does not note that the call is over: whoever was told Unknown is told Done when the reply comes after all.",
+        "tells it again: does not note that the call is over; whoever was told Unknown is told Done when the reply "
+        "comes after all",
         {"        self.passenger = None\n        for timer": "        for timer"},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "silence means failed",
-        "Tells Failed at the deadline, though its requests may be under way, or carried out.",
+        "silence means failed: tells Failed at the deadline, though its requests may be under way, or carried out",
         {STOPS_WAITING: STOPS_WAITING.replace("Unknown()", "Failed()")},
-        "failed is final",
-        "failed is final, without storage",
+        *NOT_FINAL,
     ),
     mutant(
-        "to cancel is to have failed",
-        "Tells Failed as soon as it has sent its cancel.",
+        "to cancel is to have failed: tells Failed as soon as it has sent its cancel",
         {GIVES_UP: GIVES_UP + "        self.tell(Failed())\n"},
-        "failed is final",
-        "failed is final, without storage",
+        *NOT_FINAL,
     ),
     mutant(
-        "silence means done",
-        "Tells Done at the deadline: it has asked so often that it must have got through.",
+        "silence means done: tells Done at the deadline; it has asked so often that it must have got through",
         {STOPS_WAITING: STOPS_WAITING.replace("Unknown()", "Done(self.card, 1)")},
         "its own reply",
         "done is done",
         "its own reply, without storage",
     ),
     mutant(
-        "timers outlive the call",
-        "Leaves its timers set when a call is over: the deadline of the last one ends the next one.",
+        "timers outlive the call: leaves its timers set when a call is over; the deadline of the last one ends the "
+        "next one",
         {CANCELS_TIMERS: "            pass\n", STOPS_WAITING: "        if self.passenger:\n    " + STOPS_WAITING},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "the same in every life",
-        "Gives each incarnation the same number.",
+        "the same in every life: gives each incarnation the same number",
         {'        self.incarnation = self.storage.get("incarnation", 0) + 1\n': "        self.incarnation = 1\n"},
         "at most once, without storage",
         "older requests are refused",
         "failed is final, without storage",
     ),
     mutant(
-        "carries out for the dead",
-        "Does not look at the incarnation of a request.",
+        "carries out for the dead: does not look at the incarnation of a request",
         {IS_MEANT_FOR_ME + "charges =": "        if self.is_new(request):\n            charges ="},
         "at most once, without storage",
         "older requests are refused",
         "failed is final, without storage",
     ),
     mutant(
-        "cancels for the dead",
-        "Promises that an operation was never carried out, although it was meant for an earlier incarnation.",
+        "cancels for the dead: promises that an operation was never carried out, although it was meant for an earlier"
+        " incarnation",
         {IS_MEANT_FOR_ME + "self.answers": "        if self.is_new(request):\n            self.answers"},
         "older requests are refused",
         "failed is final, without storage",
     ),
     mutant(
-        "tries the next incarnation",
-        "Asks the new incarnation for an operation that the old one may have carried out.",
+        "tries the next incarnation: asks the new incarnation for an operation that the old one may have carried out",
         {"if self.meant_for == 0:": "if True:"},
         "at most once, without storage",
         "failed is final, without storage",
     ),
     mutant(
-        "each refusal is the end",
-        "Does not see that a refusal is an old one: it comes twice, and the second ends the call.",
+        "each refusal is the end: does not see that a refusal is an old one; it comes twice, and the second ends the "
+        "call",
         {" or refused.incarnation <= self.meant_for:": ":"},
         "by its deadline, without storage",
     ),
     mutant(
-        "never learns",
-        "Keeps to the first incarnation that it has met: each call after a crash is refused.",
+        "never learns: keeps to the first incarnation that it has met; each call after a crash is refused",
         {"max(self.incarnation, refused.incarnation)": "self.incarnation or refused.incarnation"},
         "by its deadline, without storage",
     ),
     mutant(
-        "never forgets, without storage",
-        "Keeps every request in memory, for ever.",
+        "never forgets, without storage: keeps every request in memory, for ever",
         {
             "self.answers[request.client] = Reply(": "self.all += [request]; self.answers[request.client] = Reply(",
             "self.charges, self.answers = {}, {}": "self.charges, self.answers, self.all = {}, {}, []",
@@ -329,15 +291,12 @@ MUTANTS = [
         "memory stays small, without storage",
     ),
     mutant(
-        "one ride a card",
-        "Knows a card that it has charged, and lets it ride for nothing from then on.",
+        "one ride a card: knows a card that it has charged, and lets it ride for nothing from then on",
         {"self.charges.get(request.card, 0) + 1\n            self.keep": "1\n            self.keep"},
-        "answered is kept",
-        "done is done",
+        *UNDONE,
     ),
     mutant(
-        "does nothing",
-        "Handles everything, and says nothing.",
+        "does nothing: handles everything, and says nothing",
         {
             "            self.send(sender, kept)\n": "            pass\n",
             "        self.send(self.passenger, outcome)\n": "",
@@ -345,26 +304,21 @@ MUTANTS = [
             "            self.send(sender, last)\n": "            pass\n",
         },
         "every request is answered",
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "waits for half a second",
-        "Says Unknown after half a second, however long the passenger would wait.",
+        "waits for half a second: says Unknown after half a second, however long the passenger would wait",
         {"after=charge.within)": "after=min(charge.within, 0.5))"},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "gives up after half a second",
-        "Cancels after half a second, however long the passenger would wait.",
+        "gives up after half a second: cancels after half a second, however long the passenger would wait",
         {"after=0.75 * charge.within)": "after=min(0.75 * charge.within, 0.5))"},
-        "by its deadline",
-        "by its deadline, without storage",
+        *LATE,
     ),
     mutant(
-        "keeps the last ten answers",
-        "Forgets all but the latest ten operations, and carries out one of the others again.",
+        "keeps the last ten answers: forgets all but the latest ten operations, and carries out one of the others "
+        "again",
         {
             IS_NEW: "        return (request.client, request.number) not in self.answers\n",
             "self.answers[request.client] = answer\n": (
@@ -378,8 +332,8 @@ MUTANTS = [
         "at most once",
     ),
     mutant(
-        "an incarnation that works",
-        "Stores its incarnation with the first request that it carries out: two that did nothing yet are one.",
+        "an incarnation that works: stores its incarnation with the first request that it carries out; two that did "
+        "nothing yet are one",
         {
             '        self.storage["incarnation"] = self.incarnation\n': "",
             "            charges = self.charges[": (

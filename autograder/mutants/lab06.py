@@ -5,7 +5,9 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 PAST, STAYS = "no write from the past", "what is written stays"
 ONE, TOKENS = "one holder at a time", "a higher token each turn"
@@ -13,10 +15,7 @@ ORDER, FREE = "first come, first served", "free within a lease"
 IN_TIME, SERVES = "a holder stops in time", "a holder serves"
 BACK, SOMEBODY = "time never turns back", "somebody writes"
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    return Mutant("lab06", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks))
-
+mutant = partial(listed, "lab06")
 
 COMPARE = 'request.token < self.storage.get("token", 0)'
 KEEP_TOKEN = '        self.storage["token"] = request.token\n'
@@ -98,7 +97,9 @@ MUTANTS = [
         {OVER: f'{OVER}        if self.holder != "unknown":\n            return\n'},
         FREE,
     ),
-    mutant("its own lease: the notebook's, as a constant", {COUNT: COUNT.replace("self.LEASE", "0.5")}, ONE, FREE),
+    mutant(
+        "its own lease: the notebook's, as a constant", {COUNT: COUNT.replace("self.LEASE", "0.5")}, ONE, TOKENS, FREE
+    ),
     mutant(
         "its own clock: it answers with the time that it has",
         {TELL: TELL.replace("asked_at", "self.now()")},

@@ -5,16 +5,15 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 PART, HALF, DONE = "the same part in every process", "nobody sees half a file", "done means done"
 ORDER, HANDS, LATE = "first map, then reduce", "many hands", "a straggler holds up nobody"
 RESULT = "the result of one program"
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    return Mutant("lab07", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks))
-
+mutant = partial(listed, "lab07")
 
 SUM, CHOICE = "sum(key.encode()) % parts", "if part_of(key, self.PARTS) == part"
 DRAFT = 'f"{file} by {self.id}, attempt {attempt}"'

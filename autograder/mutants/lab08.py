@@ -5,18 +5,15 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 FAIR, NOTHING_ELSE, NUMBER = "fair shares", "nothing else moves", "one configuration a number"
 ONE, ARRIVE, OTHERS = "one server at a time", "shards arrive", "the others go on"
 SUM, AFTER, END = "the sum stays the same", "one transfer after the other", "transfers end"
-PARTS = {"Controller": {FAIR, NOTHING_ELSE, NUMBER}, "ShardServer": {ONE, ARRIVE, OTHERS}, "Bank": {SUM, AFTER, END}}
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    (part,) = (part for part, titles in PARTS.items() if titles >= {*breaks})
-    return Mutant("lab08", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks), part)
-
+mutant = partial(listed, "lab08", alone=True)
 
 # The controller
 STORE = '        self.storage["latest"] = (self.number + 1, servers, owners)\n        self.start()\n'

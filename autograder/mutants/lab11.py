@@ -5,18 +5,15 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 SOON, TALK = "news is everywhere soon", "little talk"
 ONCE = "every count once"
 STAYS, GONE = "what was added stays", "what was removed is gone"
-PARTS = {"Rumor": {SOON, TALK}, "Tally": {ONCE}, "Basket": {STAYS, GONE}}
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    (part,) = (part for part, titles in PARTS.items() if titles >= {*breaks})
-    return Mutant("lab11", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks), part)
-
+mutant = partial(listed, "lab11", alone=True)
 
 TELL = "self.send(self.random.choice(self.peers), Gossip(self.state))"
 AGAIN = f"{TELL}\n        self.set_timer(Round(), after=self.PERIOD)"

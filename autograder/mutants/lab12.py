@@ -5,7 +5,9 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 # A node that votes twice lets two win, on its own and in the whole protocol.
 TWO_VOTES = ("a voter votes once", "one vote a term", "one leader a term")
@@ -20,10 +22,7 @@ ONCE, STAYS, DUE, RISE, TALK = (
     "little talk",
 )
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    return Mutant("lab12", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks))
-
+mutant = partial(listed, "lab12")
 
 RECALL = 'self.term, self.voted_for = self.storage.get("vote", (self.FIRST_TERM, None))'
 STORE = '        self.storage["vote"] = (term, voted_for)\n'
@@ -127,9 +126,7 @@ MUTANTS = [
         {'"candidate", {self.id}': '"candidate", [self.id]', "self.votes.add(voter)": "self.votes.append(voter)"},
         *TOO_FEW,
     ),
-    mutant(
-        "counts old votes: those of an earlier election count in this one", {COUNT: "vote.granted"}, COUNTS, MAJORITY
-    ),
+    mutant("counts old votes: those of an earlier election count in this one", {COUNT: "vote.granted"}, *TOO_FEW),
     mutant("counts refusals: every answer is a vote", {COUNT: "vote.term == self.term"}, *TOO_FEW),
     mutant(
         "swaps two fields: its requests have the log's index for its term",

@@ -5,25 +5,17 @@ Each is told in a sentence; what stands before its colon is its name.
 
 from __future__ import annotations
 
-from autograder.mutants import Mutant
+from functools import partial
+
+from autograder.mutants import listed
 
 LOG, VOTE = "a follower's log", "a follower's vote"
 COPIES, CATCH_UP = "a leader counts", "followers catch up"
 ONE, STAYS = "one leader a term", "what is committed stays"
 ALONE, ANSWERS = "as if there were one copy", "a majority answers"
 SMALL, AWAY, NOTHING = "a state that stays small", "a node that was away catches up", "snapshots change nothing"
-PARTS = {
-    "Follower": {LOG, VOTE},
-    "Leader": {COPIES, CATCH_UP},
-    "Store": {ONE, STAYS, ALONE, ANSWERS},
-    "CompactStore": {SMALL, AWAY, NOTHING},
-}
 
-
-def mutant(mistake: str, edits: dict[str, str], *breaks: str) -> Mutant:
-    (part,) = (part for part, titles in PARTS.items() if titles >= {*breaks})
-    return Mutant("lab13", mistake.partition(":")[0], f"{mistake}.", edits, frozenset(breaks), part)
-
+mutant = partial(listed, "lab13", alone=True)
 
 RECALL = 'self.storage.get("vote", (0, None))'
 UP_TO_DATE = "theirs >= (self.entries.last_term, self.entries.last_index)"
@@ -66,6 +58,7 @@ MUTANTS = [
             "        self.keep_log(self.entries.replace_after(last, entries[last - index :]))\n"
         },
         LOG,
+        VOTE,
     ),
     mutant("keeps its log in memory: a crash empties it", {KEEP_LOG: ""}, LOG, VOTE),
     mutant(

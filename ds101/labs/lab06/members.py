@@ -80,6 +80,25 @@ class SilentCustomer(Customer):
     GIVES_BACK = False
 
 
+class SlowCustomer(Server):
+    """Asks for the lock, and once more when its lease is nearly over, as if the requests in between were lost."""
+
+    def start(self) -> None:
+        self.asked = 0
+        self.set_timer(RenewalDue(), after=2 * self.LEASE)
+
+    @on(RenewalDue)
+    def ask(self, timer: RenewalDue) -> None:
+        self.asked += 1
+        self.send(LOCK, Acquire(float(self.asked)))
+        if self.asked == 1:
+            self.set_timer(timer, after=0.95 * self.LEASE)
+
+    @on(Granted)
+    def keep(self, granted: Granted, _: str) -> None:
+        pass
+
+
 class Late(Timer):
     """The answer to a request is due."""
 

@@ -13,7 +13,17 @@ from typing import Any
 
 from ds101.history import Call
 from ds101.labs.lab06.given import LOCK, STORE, Read, Save, Write
-from ds101.labs.lab06.members import LONG, SHORT, Customer, FickleStore, MoodyService, SilentCustomer, Timing, nodes
+from ds101.labs.lab06.members import (
+    LONG,
+    SHORT,
+    Customer,
+    FickleStore,
+    MoodyService,
+    SilentCustomer,
+    SlowCustomer,
+    Timing,
+    nodes,
+)
 from ds101.labs.worlds import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultEvent, bad_links, cut, draw_faults, kill, kill_at, lasting, noise, stop
@@ -88,6 +98,11 @@ def lock_days(timing: Timing, days: int, random: Random, size: int) -> Iterator[
         yield Trial(None, random.randrange(2**31), (DAY + 2) * timing.lease, day=day)
 
 
+def calm_day(_: Random, __: int) -> Iterator[Trial]:
+    """The same one with every seed."""
+    yield Trial(None, seconds=4 * LONG.lease)
+
+
 def holder_days(timing: Timing, days: int, random: Random, size: int) -> Iterator[Trial]:
     """A client has texts written; only the holder and the links have faults."""
     for number in range(days * size):
@@ -135,6 +150,7 @@ FEW = nodes(LONG, {LOCK: "LockService", "n1": Customer, "n2": SilentCustomer})
 LOCK_DAYS = (
     SimulationStage("a lock service", MANY, partial(lock_days, SHORT, 12)),
     SimulationStage("a lock service, long leases", FEW, partial(lock_days, LONG, 6)),
+    SimulationStage("a late renewal", nodes(LONG, {LOCK: "LockService", "n1": SlowCustomer}), calm_day),
 )
 HOLDER_DAYS = (
     SimulationStage("a holder", nodes(SHORT, ALONE), partial(holder_days, SHORT, 12)),

@@ -103,6 +103,7 @@ def available_days(random: Random, size: int) -> Iterator[Trial]:
         yield _available_day(random, random.choices(FAULTS, k=random.randint(1, 3)))
         yield _available_day(random, [cut])
         yield _available_day(random, [rolling_restart, random.choice([one_way_cut, flapping])])
+    yield scenes.blind_after_a_replacement(Random(0))  # the same with every seed
 
 
 def available_real_days(random: Random, size: int) -> Iterator[Trial]:

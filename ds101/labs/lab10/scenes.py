@@ -232,5 +232,17 @@ def half_taken(random: Random) -> Trial:
     return audited(random, (("blind1", calls),), faults(random, 0.2, death), ["cart"])
 
 
+def blind_after_a_replacement(random: Random) -> Trial:
+    """A value that all have is replaced. Before the others hear of that, the same node takes a blind write."""
+    node = random.choice(NODES)
+    calls = (
+        Call(node, Put("cart", "milk", {}), PATIENCE),
+        Call(node, Get("cart"), PATIENCE, 3.2 * PERIOD),
+        Call(node, Put("cart", "cheese", AS_READ), PATIENCE),
+    )
+    blind = Call(node, Put("cart", "bread", {}), PATIENCE, 3.6 * PERIOD)
+    return audited(random, (("cart1", calls), ("blind1", (blind,))), NO_FAULTS, ["cart"])
+
+
 CONSISTENT = (returning, echo, kept_twice, halves, far_away, half_told, half_kept, blackout)
 AVAILABLE = (two_blind_writes, across_a_cut, promises, half_stored, half_taken)

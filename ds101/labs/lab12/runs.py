@@ -25,6 +25,7 @@ from ds101.trials.fault_schedule import (
     draw_faults,
     kill,
     kill_at,
+    planned,
     stop,
 )
 from ds101.trials.trial import NO_FAULTS, Nodes
@@ -60,6 +61,15 @@ def rivalries(random: Random, size: int) -> Iterator[Trial]:
     for number in range(8 * size):
         n = (5, 3)[number % 2]
         yield Trial(n, random.randrange(2**31), 1.5, latency=(0.5 * FAST.heartbeat, 2 * FAST.heartbeat))
+    yield from map(_late_votes, range(4))  # the same with every seed
+
+
+def _late_votes(seed: int) -> Trial:
+    """n1 gets its votes a few elections late, and does not hear n4, whose log is as good as its own."""
+    late = ("delay", 2.5 * FAST.election[1]), ("one_way", True)
+    slow = [planned("one link", voter, "n1", *late, end=1.5) for voter in ("n2", "n3", "n5")]
+    apart = planned("partition", ["n1"], ["n4"], end=1.5)
+    return Trial(5, seed, 1.5, day=draw_faults(Random(seed), NODES, 1.5, [apart, *slow]))
 
 
 def real_days(random: Random, size: int) -> Iterator[Trial]:

@@ -29,6 +29,14 @@ def messages(random: Random, terms: int) -> tuple[list[Message], list[Message]]:
     return [one for _, one in sorted(sent, key=lambda pair: pair[0])], probes
 
 
+def votes_after_a_conflict() -> Iterator[Message]:
+    """A leader replaces two entries by one. Then a candidate asks that has the old log, and one that has the new."""
+    yield AppendEntries(1, 0, 0, 0, [Entry(1, Request("ada", number, "x", "a")) for number in (1, 2, 3)])
+    yield AppendEntries(2, 0, 1, 1, [Entry(2, Request("bob", 1, "x", "b"))])
+    yield RequestVote(3, 3, 1)
+    yield RequestVote(4, 2, 2)
+
+
 def _logs(random: Random, terms: int) -> Iterator[tuple[History, int]]:
     """The log of each term's leader in the end, and how much of it is committed: that stays for ever."""
     logs: list[History] = [()]

@@ -72,8 +72,12 @@ class Wrong(NamedTuple):
     expected: Expected
 
 
-def wrong_answers(run: Run) -> Iterator[Wrong]:
-    """The wrong answers, each held against a follower that was right so far."""
+def wrong_answers(run: Run, *, votes: bool) -> Iterator[Wrong]:
+    """The wrong answers, each held against a follower that was right so far.
+
+    Without `votes`, nothing is concluded from them: a wrong vote would make a right log look wrong. With them, it ends
+    where a follower dies handling entries that it should refuse: if it took them unseen, its votes are not to blame.
+    """
     possible = {Expected()}  # more than one after a crash in the middle of a handler
     answers = {event.cause: event.body for event in run.trace if event.kind == "send"}
     events = [event for event in run.trace if event.node == "n1" and event.kind in ("deliver", "crash")]
@@ -82,9 +86,11 @@ def wrong_answers(run: Run) -> Iterator[Wrong]:
         if event.kind == "crash":
             continue
         if answer is None and following is not None and following.kind == "crash":
+            if votes and event.body.get("entries") and not all(one.handle(event)[1]["success"] for one in possible):
+                return
             possible = {half for one in possible for half in one.halfway(event)}
             continue
-        right = {one for one in possible if is_right(answer, one, event)}
+        right = {one for one in possible if (event.type != APPEND and not votes) or is_right(answer, one, event)}
         if not right:
             yield Wrong(event, answer, min(possible))
         possible = {one.handle(event)[0] for one in right or possible}
@@ -100,10 +106,12 @@ def is_right(answer: Mapping[str, Any] | None, before: Expected, event: Event) -
 
 def judge(run: Run, about: type[Message]) -> CheckResult:
     """What is wrong about the answers to messages of this type. A log that is wrong makes votes wrong, too."""
-    wrong = {one.request.type: one for one in reversed(list(wrong_answers(run)))}
-    if about is RequestVote and APPEND in wrong:
-        return inconclusive(NOTHING)
-    if one := wrong.get(about.__name__):
+    one = next(wrong_answers(run, votes=False), None)
+    if about is RequestVote:
+        if one:
+            return inconclusive(NOTHING)
+        one = next((one for one in wrong_answers(run, votes=True) if one.request.type != APPEND), None)
+    if one:
         return broken(in_words(one), evidence=Span(one.request.at - 0.01, one.request.at + 0.01))
     asked = any(event.kind == "deliver" and event.type == about.__name__ for event in run.trace)
     return holds() if asked else inconclusive(NOTHING)

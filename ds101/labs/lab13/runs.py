@@ -9,7 +9,7 @@ from random import Random
 from ds101.history import Call
 from ds101.labs.lab12.members import FAST, SLOW, Timing
 from ds101.labs.lab13 import members
-from ds101.labs.lab13.eras import messages
+from ds101.labs.lab13.eras import messages, votes_after_a_conflict
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.worlds import ProcessStage, SimulationStage
@@ -59,6 +59,7 @@ def old_messages(random: Random, size: int) -> Iterator[Trial]:
         calls += [Call("n1", one, 0.02, after=0.0 if place else seconds + 0.1) for place, one in enumerate(probes)]
         day = draw_faults(random, ["n1"], seconds, random.choices((IN_VOTE, IN_APPEND, kill), k=random.randint(0, 4)))
         yield Trial(None, random.randrange(2**31), seconds, (("c1", tuple(calls)),), day)
+    yield Trial(None, workload={"c1": [Call("n1", one, 0.02) for one in votes_after_a_conflict()]})
 
 
 def reigns(random: Random, size: int) -> Iterator[Trial]:
@@ -253,7 +254,10 @@ def real_days(random: Random, size: int) -> Iterator[Trial]:
 
 
 def many_requests(random: Random, size: int) -> Iterator[Trial]:
-    """Two clients write the same two keys again and again, through n1, which leads."""
+    """Two clients write the same two keys again and again, through n1, which leads.
+
+    All links are equally fast: whether a follower falls behind is for other days to try, and not left to chance here.
+    """
     for last in (SOME, MANY):
         calls = [Call("n1", Request("ada", 1, "x"), 0.1, after=1.0)]
         measured = {*range(FEW, FEW + 49, 7), *range(last, last + 49, 7)}  # a log grows, and is cut short
@@ -263,7 +267,7 @@ def many_requests(random: Random, size: int) -> Iterator[Trial]:
             if number in measured:
                 calls += [Call(node, Measure(), 1.0) for node in ("n1", "n2", "n3")]
         calls.append(Call("n1", Request("ada", last + 49, "x"), 0.1))
-        yield Trial(None, random.randrange(2**31), 1.0, (("c1", tuple(calls)),))
+        yield Trial(None, random.randrange(2**31), 1.0, (("c1", tuple(calls)),), latency=(0.001, 0.001))
 
 
 FOLLOWER = SimulationStage("messages of some terms", members.follower_alone, old_messages)
