@@ -13,7 +13,7 @@ from typing import Any
 
 # What grades needs Linux, and so do its tests: elsewhere they are not collected.
 GRADING = (
-    "attacked.py", "grading_*.py", "test_attacks*.py", "test_covert_channels.py", "test_doctor.py",
+    "attacked.py", "grading_*.py", "test_attacks*.py", "test_blame.py", "test_covert_channels.py", "test_doctor.py",
     "test_grading_*.py", "test_handing_in.py", "test_judge*.py", "test_nbgrader_round.py",
     "test_provisioner.py", "test_sandbox.py", "test_seccomp.py",
 )  # fmt: skip

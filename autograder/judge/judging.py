@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from html import escape
 
 from autograder.jobs import Isolation, Limits, Mark, Question, Verdict, for_a_person, without_verdicts
 from autograder.judge.connection import student_time
@@ -18,7 +19,9 @@ from autograder.judge.time_limit import OutOfTime, time_limit
 from autograder.judge.untrusted_text import trust_sources
 from ds101.errors import Ds101Error, LaunchError
 from ds101.labs import judge
+from ds101.labs.blame import mend_first
 from ds101.labs.report import Report
+from ds101.labs.specification import find_lab
 from ds101.verdict import Verdict as Found
 
 NOT_REACHED = (
@@ -111,6 +114,25 @@ def mark_report(question: Question, report: Report) -> Mark:
         question.grade_id, points, question.points, verdicts, report.text(), report._repr_html_(), reason,
         question.seed, question.size,
     )  # fmt: skip
+
+
+def with_blame(questions: Sequence[Question], marks: Sequence[Mark]) -> tuple[Mark, ...]:
+    """The same marks. The report on a task that fails begins with what to mend first, if that is an earlier part."""
+    failed: set[str] = set()
+    noted = []
+    for question, mark in zip(questions, marks, strict=True):
+        unmet = _parts_with(question, mark, "broken", "inconclusive")
+        note = " ".join(mend_first(find_lab(question.lab), part, failed) for part in sorted(unmet)).strip()
+        failed |= _parts_with(question, mark, "broken", "to do")
+        text, html = f"{note}\n\n{mark.text}", f"<p><b>{escape(note)}</b></p>{mark.html}"
+        noted.append(replace(mark, text=text, html=html) if note else mark)
+    return tuple(noted)
+
+
+def _parts_with(question: Question, mark: Mark, *verdicts: Verdict) -> set[str]:
+    """The parts in whose tasks a property got one of these verdicts."""
+    lab = find_lab(question.lab)
+    return {lab.last_part_of(lab.property(title)) for title, verdict in mark.verdicts if verdict in verdicts}
 
 
 def _verdict(report: Report, title: str) -> Verdict:

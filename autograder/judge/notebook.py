@@ -6,16 +6,18 @@ import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
+from importlib import import_module
 from math import ceil
 from multiprocessing import get_context
 from typing import Any
 
 import nbformat
+from jupyter_client.provisioning.factory import KernelProvisionerFactory
 from nbformat import NotebookNode
 
 from autograder.jobs import Isolation, Job, Limits, Mark, Question, Result, for_a_person, without_verdicts
 from autograder.judge.errors import ProtocolError
-from autograder.judge.judging import judge_in_pool
+from autograder.judge.judging import judge_in_pool, with_blame
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.solution import Solution, read_solution
 from autograder.judge.untrusted_text import printable
@@ -23,9 +25,19 @@ from autograder.notebooks.sanitize import sanitize_outputs
 from autograder.sandbox.running import run_notebook
 from ds101.labs.export_solution import MIME
 from ds101.labs.missing_packages import FOUND
+from ds101.labs.specification import find_lab
 
 Found = tuple[Question, Solution | None, str]  # what its cell handed over, or why there is nothing
 NOT_INSTALLED = "{} is not installed where this was graded: autograder/guide/setup.md says how to add packages."
+
+
+def warm_up(lab: str) -> None:
+    """Load what each job of this lab would load, in the process that all of them are forked from."""
+    import_module("IPython.display")
+    nbformat.validate(nbformat.v4.new_notebook())
+    KernelProvisionerFactory.instance()
+    if lab:
+        find_lab(lab)
 
 
 def execute(job: Job) -> Result:
@@ -68,11 +80,12 @@ def judge_notebook(
     cells = {cell.metadata.get("nbgrader", {}).get("grade_id"): cell for cell in notebook.cells}
     found = [(question, *_find_solution(cells.get(question.grade_id), notes)) for question in questions]
     if at_once == 1 or len(found) < 2:
-        return _judge(found, limits, isolation, alone)
+        return with_blame(questions, _judge(found, limits, isolation, alone))
     limits = replace(limits, judging=limits.judging / ceil(len(found) / at_once))
     with ProcessPoolExecutor(at_once, get_context("fork")) as processes:
-        judged = [processes.submit(_judge, [one], limits, isolation, alone=False) for one in found]
-        return tuple(mark for one in judged for mark in one.result())
+        # The last tasks take longest, so they begin first.
+        judged = [processes.submit(_judge, [one], limits, isolation, alone=False) for one in reversed(found)]
+        return with_blame(questions, [mark for one in reversed(judged) for mark in one.result()])
 
 
 def _judge(found: Sequence[Found], limits: Limits, isolation: Isolation, alone: bool) -> tuple[Mark, ...]:

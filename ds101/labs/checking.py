@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 REFRESH_INTERVAL = 0.2  # seconds between two updates of a report that grows
 Shown = Callable[[Report, Property | None], None]  # called with the report, and the property that is judged next
+_broken: dict[str, set[str]] = {}  # by lab: the properties that were broken when they were last shown
 
 
 def judge(
@@ -77,10 +78,21 @@ def show_report(lab: str, *solution: Any, only: str, effort: Effort) -> Report:
             show(replace(latest[-1][0], doing=words), latest[-1][1])
 
     with _display() as show, redirect_progress(hear):
-        for report, upcoming in reports(lab, *solution, only=only, effort=effort):
+        for bare, upcoming in reports(lab, *solution, only=only, effort=effort):
+            report = replace(bare, failed_before=_failed_before(bare))
             show(report, upcoming)
             latest[:] = [(report, upcoming)]
+    _broken[report.lab.name] = _broken_elsewhere(report) | report.broken
     return report
+
+
+def _broken_elsewhere(report: Report) -> set[str]:
+    return _broken.get(report.lab.name, set()) - {one.title for one in report.asked}
+
+
+def _failed_before(report: Report) -> frozenset[str]:
+    """The parts that failed their latest checks, in cells above."""
+    return frozenset(report.lab.last_part_of(report.lab.property(title)) for title in _broken_elsewhere(report))
 
 
 def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterator[tuple[Report, Property | None]]:

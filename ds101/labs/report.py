@@ -12,6 +12,7 @@ from html import escape
 from ds101.checks.answer import CheckResult
 from ds101.checks.render import MARKS, html_of, text_of, with_code
 from ds101.errors import Mistake
+from ds101.labs.blame import mend_first
 from ds101.labs.specification import Lab, Property, find_lab
 from ds101.live import Player
 from ds101.verdict import Verdict
@@ -30,6 +31,7 @@ class Report:
     replayed: bool = False
     doing: str = ""  # what is done now, in words, while it grows
     runs: int = 0  # how many were made, for a lab on nodes
+    failed_before: frozenset[str] = frozenset()  # parts that are not judged here, and failed their own checks
 
     @property
     def points(self) -> int:
@@ -45,6 +47,11 @@ class Report:
     def broken(self) -> frozenset[str]:
         """The titles of the properties that don't hold."""
         return frozenset(title for title, finding in self.findings.items() if finding.verdict is Verdict.BROKEN)
+
+    @property
+    def failed(self) -> frozenset[str]:
+        """The parts in whose tasks something is broken."""
+        return frozenset(self.lab.last_part_of(one) for one in self.asked if one.title in self.broken)
 
     def verdict_of(self, one: Property) -> Verdict | None:
         """None: not judged yet."""
@@ -78,7 +85,11 @@ class Report:
     @property
     def notes(self) -> tuple[str, ...]:
         """What there is to say beside the verdicts, each sentence once."""
-        return tuple(dict.fromkeys(one.note for one in self.findings.values() if one.note))
+        notes = [one.note for one in self.findings.values()]
+        for one in self.asked:
+            if self.verdict_of(one) not in (None, Verdict.HOLDS) and not self.findings[one.title].to_do:
+                notes.append(mend_first(self.lab, self.lab.last_part_of(one), self.failed | self.failed_before))
+        return tuple(dict.fromkeys(filter(None, notes)))
 
     def play(self) -> Player:
         """The run that is explained, as an animation, which opens at its end. Raises `Mistake` where there is none."""

@@ -114,12 +114,14 @@ class Lab:
     """A lab's name, its parts in the order of its tasks, and how its properties are judged.
 
     `judging(parts, properties, effort)` begins the `Judging` of one solution; labs differ in their worlds.
+    `builds_on` has for a part the earlier ones that run when it is judged, the earliest first.
     """
 
     name: str
     title: str
     parts: tuple[str, ...]
     judging: Callable[[Parts, Sequence[Property], Effort], Judging]
+    builds_on: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
 
     @property
     def properties(self) -> tuple[Property, ...]:

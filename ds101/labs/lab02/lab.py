@@ -4,4 +4,5 @@ from ds101.labs.lab02 import calling, forgetting, serving  # noqa: F401  # they 
 from ds101.labs.specification import Lab
 from ds101.labs.worlds import judge_in_worlds
 
-LAB = Lab("lab02", "Exactly-once calls", ("Server", "Client", "VolatileServer"), judge_in_worlds)
+BUILDS_ON = {"Client": ("Server",), "VolatileServer": ("Client",)}
+LAB = Lab("lab02", "Exactly-once calls", ("Server", "Client", "VolatileServer"), judge_in_worlds, BUILDS_ON)

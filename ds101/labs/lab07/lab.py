@@ -7,4 +7,5 @@ from ds101.labs.lab07 import parting, working, coordinating  # noqa: F401  # the
 from ds101.labs.specification import Lab
 from ds101.labs.worlds import judge_in_worlds
 
-LAB = Lab("lab07", "MapReduce", ("part_of", "Worker", "Coordinator"), judge_in_worlds)
+BUILDS_ON = {"Worker": ("part_of",), "Coordinator": ("part_of", "Worker")}
+LAB = Lab("lab07", "MapReduce", ("part_of", "Worker", "Coordinator"), judge_in_worlds, BUILDS_ON)

@@ -7,4 +7,5 @@ from ds101.labs.lab08 import assigning, serving, transferring  # noqa: F401  # t
 from ds101.labs.specification import Lab
 from ds101.labs.worlds import judge_in_worlds
 
-LAB = Lab("lab08", "A store in shards", ("Controller", "ShardServer", "Bank"), judge_in_worlds)
+BUILDS_ON = {"Bank": ("ShardServer",)}
+LAB = Lab("lab08", "A store in shards", ("Controller", "ShardServer", "Bank"), judge_in_worlds, BUILDS_ON)
