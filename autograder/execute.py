@@ -25,7 +25,9 @@ def execute(job: Job) -> Result:
     """
     begin, most = time.monotonic(), job.limits.notebook + job.limits.judging + MARGIN
     try:
-        result: Result = judge_process(job.isolation).run("autograder.judge.notebook:execute", job, deadline=most)
+        result: Result = judge_process(job.isolation).run(
+            "autograder.judge.notebook:execute", job, deadline=most, lab=job.lab
+        )
     except JobLost as lost:
         marks = tuple(without_verdicts(question, None, str(lost)) for question in job.questions)
         result = Result(job.student, job.lab, job.notebook, marks, (str(lost),), time.monotonic() - begin)

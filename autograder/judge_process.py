@@ -10,6 +10,7 @@ all of it ends when the program that made it does. Both sides are ours, so what 
 
 from __future__ import annotations
 
+import gc
 import importlib
 import os
 import pickle
@@ -31,7 +32,7 @@ from autograder.sandbox.probe import why_not
 from ds101.errors import Ds101Error
 
 ROOT = Path(__file__).parents[1]
-PRELOADED = ("autograder.judge.notebook", "IPython.display")
+SELDOM = 20_000  # new objects between two collections of garbage: most are events, and stay until their run is judged
 HEAD = struct.Struct(">Q")
 READ = 1 << 20
 TIMEOUT = 10.0  # seconds for it to end by itself
@@ -44,15 +45,18 @@ class JudgeProcess:
         self.isolation: Isolation = isolation
         self.process: subprocess.Popen[bytes] | None = None
 
-    def run(self, function: str, *arguments: Any, deadline: float) -> Any:
-        """What `module:function` returns there. Raises what it raises, and `JobLost` after `deadline` seconds."""
+    def run(self, function: str, *arguments: Any, deadline: float, lab: str = "") -> Any:
+        """What `module:function` returns there. Raises what it raises, and `JobLost` after `deadline` seconds.
+
+        The checks of `lab` are loaded first, and stay for the next jobs.
+        """
         if self.process is None or self.process.poll() is not None:
             self._start()
         assert self.process is not None
         assert self.process.stdin is not None
         assert self.process.stdout is not None
         try:
-            _write(self.process.stdin, pickle.dumps((function, arguments)))
+            _write(self.process.stdin, pickle.dumps((lab, pickle.dumps((function, arguments)))))
             answer = _read(self.process.stdout, deadline)
         except TimeoutError:
             self.close()
@@ -139,15 +143,19 @@ def serve(alone: bool) -> None:
     jobs, answers = os.fdopen(os.dup(0), "rb", 0), os.fdopen(os.dup(1), "wb", 0)
     os.dup2(os.open(os.devnull, os.O_RDWR), 0)
     os.dup2(2, 1)  # what anybody prints is no answer
-    for module in PRELOADED:
-        importlib.import_module(module)
+    gc.set_threshold(SELDOM)
+    from autograder.judge.notebook import warm_up  # not for the caller's side
+
     if alone:
         why_not()  # tried once for all jobs
     while True:
         try:
-            request = _read(jobs)
+            lab, request = pickle.loads(_read(jobs))
         except EOFError:
             return
+        with suppress(Exception):  # a job that needs it meets the same error, and tells it
+            warm_up(lab)
+        gc.freeze()  # a collection in the fork would copy all of this process's memory
         reader, writer = os.pipe()
         pid = os.fork()
         if not pid:

@@ -2,7 +2,7 @@
 
 Both sides grade the same submissions of lab01 with the same checks, which talk over sockets to real processes. Stock
 runs them in the notebook's own kernel, one submission after the other. Ours runs each in a sandbox and judges it from
-outside. Promised: three times as many a minute; and that sandboxes cost less than a tenth of what grading takes
+outside. Promised: five times as many a minute; and that sandboxes cost less than a tenth of what grading takes
 without them. `--picture FILE` draws submissions a minute against the number of workers.
 """
 
@@ -28,7 +28,7 @@ from ds101.processes.capacity import capacity
 
 ROOT = Path(__file__).parents[1]
 LABS = {"lab01": "lab01-framing", "lab12": "lab12-leader-election"}
-FASTER, DEARER = 3.0, 1.1  # at least so many times stock's speed; at most so many times the time without sandboxes
+FASTER, DEARER = 5.0, 1.1  # at least so many times stock's speed; at most so many times the time without sandboxes
 STOCK = """
 c = get_config()
 c.CourseDirectory.course_id = "ds101"
@@ -136,7 +136,7 @@ def draw(path: Path, submissions: int, most: int) -> None:
     figure.savefig(path, metadata={"Date": None})
 
 
-def main(submissions: int = 12, cpu_bound: int = 0) -> bool:
+def main(submissions: int = 60, cpu_bound: int = 0) -> bool:
     """Print the comparisons; whether the promises hold. Where there can be no sandbox, say so and measure nothing."""
     if reason := why_not():
         print(f"Left out: the speed of grading. {reason}")

@@ -10,7 +10,7 @@ from grading_course import make_course
 
 from autograder.grading.doctor import examine
 from autograder.grading.run import questions_at_once, worker_count
-from autograder.jobs import Limits
+from autograder.jobs import Limits, Question
 from autograder.sandbox import cgroups, doctor, probe
 from ds101.processes.capacity import Capacity
 
@@ -46,6 +46,12 @@ def test_grading_starts_as_many_workers_as_there_is_room_for(here, workers):
     assert worker_count(None, 500, here) == workers
     assert worker_count(None, 1, here) == 1
     assert worker_count(12, 500, here) == 12
+
+
+@pytest.mark.parametrize(("lab", "workers"), [("lab01", 10), ("lab12", 6)])
+def test_a_lab_that_mostly_waits_gets_more_workers(lab, workers):
+    here = Capacity(cores=2, memory=16 * GIB, free_memory=8 * GIB, free_processes=inf)
+    assert worker_count(None, 500, here, [Question("check", lab, (), 1, 1, 1)]) == workers
 
 
 @pytest.mark.grading

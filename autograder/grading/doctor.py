@@ -46,7 +46,7 @@ def _sandbox() -> Iterator[Finding]:
 def _workers(course: Course, here: Capacity) -> Finding:
     try:
         count = worker_count(course.workers, 10_000, here)
-        return True, f"grading runs {count} submissions at once, unless told otherwise"
+        return True, f"grading runs {count} submissions at once, unless told otherwise; of lab01, more if they fit"
     except CourseError as error:
         return False, str(error)
 

@@ -116,7 +116,7 @@ def _run(
             inner,
             lambda: open_workers(
                 execute,
-                count=worker_count(options.workers or course.workers, len(chosen)),
+                count=worker_count(options.workers or course.workers, len(chosen), questions=recorder.source.questions),
                 scheduler=options.scheduler,
                 deadline=options.deadline or total_time_limit(course.limits),
             ),

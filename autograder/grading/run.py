@@ -6,7 +6,7 @@ the same. So a run that was killed goes on where it was, and says how much it fo
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from itertools import chain
@@ -18,9 +18,12 @@ from autograder.grading.record import Recorder
 from autograder.grading.sinks import Sink
 from autograder.grading.workers import NoResult, Workers
 from autograder.jobs import Question, Result, without_verdicts
+from ds101.labs.cases import judge_by_cases
+from ds101.labs.specification import find_lab
 from ds101.processes.capacity import Capacity, capacity
 
-WORKERS_PER_CORE = 3  # a submission mostly waits
+WORKERS_PER_CORE = 3  # a submission often waits
+WAITING_PER_CORE = 5  # one of a lab without simulated runs waits for three quarters of its time
 # What a worker needs, with the sandboxes that it starts. Solutions took 190 to 340 MiB, and 28 to 44 threads.
 MEMORY = 512 << 20
 PROCESSES = 64
@@ -143,9 +146,12 @@ def same_seeds(questions: tuple[Question, ...], before: RecordedSubmission | Non
     )
 
 
-def worker_count(wanted: int | None, jobs: int, here: Capacity | None = None) -> int:
+def worker_count(
+    wanted: int | None, jobs: int, here: Capacity | None = None, questions: Sequence[Question] = ()
+) -> int:
     """How many workers: as many as are wanted, or as this computer (or container) has room for."""
-    return max(1, min(wanted or _room(here or capacity()), jobs))
+    waits = bool(questions) and all(find_lab(one.lab).judging is judge_by_cases for one in questions)
+    return max(1, min(wanted or _room(here or capacity(), WAITING_PER_CORE if waits else WORKERS_PER_CORE), jobs))
 
 
 def questions_at_once(submissions: int, here: Capacity | None = None) -> int:
@@ -153,8 +159,8 @@ def questions_at_once(submissions: int, here: Capacity | None = None) -> int:
     return max(1, int((here or capacity()).cores) // submissions)
 
 
-def _room(here: Capacity) -> int:
-    return int(min(WORKERS_PER_CORE * here.cores, here.free_memory / MEMORY, here.free_processes / PROCESSES))
+def _room(here: Capacity, per_core: int) -> int:
+    return int(min(per_core * here.cores, here.free_memory / MEMORY, here.free_processes / PROCESSES))
 
 
 def _give_up(prepared: Prepared, reason: str) -> Result:

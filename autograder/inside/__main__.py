@@ -1,10 +1,11 @@
-"""The first process of a sandbox: `python -m autograder.inside LISTENER LAB [alone] [node]`.
+"""The first process of a sandbox: `python -m autograder.inside LISTENER LAB [alone] [node] [checks]`.
 
 It never runs student code. For each connection on the socket with the number LISTENER it forks a process, which loads
 the solution, answers, and ends when the judge closes it. A new incarnation of a node begins in an empty sandbox: all
 other processes are killed first, so that nothing of an earlier one is left to ask. That needs a process namespace of
 its own, which `alone` asserts; without it, only those that answered are killed. `node`: it answers for one node, and
-needs no network. Standard input has the solutions, by the names of their graded cells.
+needs no network. `checks`: functions of the lab's checks run here, beside the student's. Standard input has the
+solutions, by the names of their graded cells.
 """
 
 from __future__ import annotations
@@ -136,6 +137,8 @@ def main(number: int, lab: str, *words: str) -> None:
     if "alone" in words:
         hide_memory()
     import_for(lab)
+    if "checks" in words:
+        importlib.import_module("ds101.labs.specification").find_lab(lab)
     gc.freeze()
     ForkServer(socket.socket(fileno=number), solutions, alone="alone" in words, node="node" in words).serve()
 

@@ -18,7 +18,7 @@ from ds101.world.effects import Effect
 MOST_EFFECTS = 10_000  # of one handler
 
 
-class Frame(msgspec.Struct, tag_field="is"):
+class Frame(msgspec.Struct, tag_field="is", array_like=True):
     """The base of what a frame can say."""
 
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import select
 import socket
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, Literal, TypeVar
 
 from autograder.inside.frames import FrameError, Frames
@@ -80,6 +80,8 @@ class Connection:
                 self.socket.settimeout(STARTUP_TIMEOUT)
                 self.socket.connect(socket_path(endpoint))
                 self.socket.sendall(pack(Hello(mode, endpoint.partition(SEPARATOR)[2])))
+                self.socket.setblocking(False)  # a socket's own time-out takes four more system calls a question
+                self._poll = select.poll()
                 self._await_ready(STARTUP_TIMEOUT)
                 break
             except (OSError, Endless, SandboxExited) as error:  # also where the one before was just being ended
@@ -129,42 +131,46 @@ class Connection:
     def _set_timeout(self, timeout: Seconds | None) -> None:
         """From now on so long for question, draws and answer together, however they are dealt out."""
         self.deadline = None if timeout is None else time.monotonic() + timeout
-        with suppress(OSError):  # it is closed: whoever asks is told then
-            self.socket.settimeout(timeout)
 
-    def _apply_deadline(self) -> None:
-        """What is left of it is how long the next read or write may take."""
-        if self.deadline is not None:
-            left = self.deadline - time.monotonic()
-            if left <= 0:
-                raise TimeoutError
-            self.socket.settimeout(left)
+    def _wait(self, event: int = select.POLLIN) -> None:
+        """Until the socket is ready for that. Raises `TimeoutError` at the deadline."""
+        if self.socket.fileno() < 0:
+            raise EOFError
+        self._poll.register(self.socket, event)
+        left = None if self.deadline is None else 1000 * (self.deadline - time.monotonic())
+        if (left is not None and left <= 0) or not self._poll.poll(left):
+            raise TimeoutError
+
+    def _write(self, question: Any) -> None:
+        rest = memoryview(pack(question))
+        while rest:
+            try:
+                rest = rest[self.socket.send(rest) :]
+            except BlockingIOError:
+                self._wait(select.POLLOUT)
+
+    def _read(self) -> Any:
+        return unpack(self.frames.next(self._wait), Answer)
 
     def _exchange(self, question: Any) -> Any:
-        with self._waiting():
-            self._apply_deadline()
-            self.socket.sendall(pack(question))
-            return unpack(self.frames.next(self._apply_deadline), Answer)
+        self.send(question)
+        return self.receive()
 
     def send(self, question: Any) -> None:
         """Send a question. Raises `SandboxExited` if nobody is there any more."""
-        with self._waiting():
-            self._apply_deadline()
-            self.socket.sendall(pack(question))
+        self._timed(self._write, question)
 
     def receive(self, timeout: Seconds | None = None) -> Any:
         """The next answer, which may still take so long. Raises as `ask` does."""
         if timeout is not None:
             self._set_timeout(timeout)
-        with self._waiting():
-            return unpack(self.frames.next(self._apply_deadline), Answer)
+        return self._timed(self._read)
 
-    @contextmanager
-    def _waiting(self) -> Iterator[None]:
-        """What can happen meanwhile, as errors of ours; the time counts as the student's."""
+    def _timed(self, action: Callable[..., Any], *arguments: Any) -> Any:
+        """What can happen meanwhile becomes an error of ours; the time counts as the student's."""
         begin = time.monotonic()
         try:
-            yield
+            return action(*arguments)
         except TimeoutError:
             self.close()
             raise Endless from None

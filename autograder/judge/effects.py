@@ -12,7 +12,7 @@ from autograder.judge.values import opaque
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer, decode_body
 from ds101.model.wire import DecodeError
-from ds101.world.effects import Effect, Logged, OutgoingMessage, Printed, Saved, TimerKey, TimerRequest
+from ds101.world.effects import Effect, Logged, OutgoingMessage, Saved, TimerKey, TimerRequest
 
 if TYPE_CHECKING:
     from autograder.judge.sandboxed_node import SandboxedNode
@@ -27,6 +27,9 @@ def apply_effects(node: SandboxedNode, effects: list[Effect]) -> None:
     """Do what the handler asked for, in its order."""
     quota.take(sum(map(_size, effects)))
     for one in effects:
+        if type(one) is OutgoingMessage:  # most are, and a pattern takes several times as long
+            node.send(one.to, _event(node, one.type, one.body, Message))
+            continue
         match one:
             case Saved(key, None):
                 del node.storage[key]
@@ -34,8 +37,6 @@ def apply_effects(node: SandboxedNode, effects: list[Effect]) -> None:
                 node.storage[key] = opaque(data or b"", shown)
                 if len(node.storage) > MOST_KEYS:
                     raise Mistake(f"self.storage has more than {MOST_KEYS:,} keys.")
-            case OutgoingMessage(to, kind, body):
-                node.send(to, _event(node, kind, body, Message))
             case TimerRequest(TimerKey(kind, body), None):
                 node.cancel_timer(_event(node, kind, body, Timer))
             case TimerRequest(TimerKey(kind, body), low, high):
@@ -46,15 +47,13 @@ def apply_effects(node: SandboxedNode, effects: list[Effect]) -> None:
 
 def _size(effect: Effect) -> int:
     """About how many bytes of ours it takes."""
-    match effect:
-        case Saved(key, data, shown):
-            return len(key) + len(data or b"") + min(len(shown), MOST_SHOWN)
-        case OutgoingMessage(to, kind, body):
-            return len(to) + len(kind) + len(body)
-        case TimerRequest(TimerKey(kind, body)):
-            return len(kind) + len(body)
-        case Logged(text) | Printed(text):
-            return min(len(text), MOST_SHOWN)
+    if isinstance(effect, OutgoingMessage):
+        return len(effect.to) + len(effect.type) + len(effect.body)
+    if isinstance(effect, TimerRequest):
+        return len(effect.key.type) + len(effect.key.body)
+    if isinstance(effect, Saved):
+        return len(effect.key) + len(effect.data or b"") + min(len(effect.shown), MOST_SHOWN)
+    return min(len(effect.text), MOST_SHOWN)
 
 
 class MemoryQuota:

@@ -32,7 +32,7 @@ from ds101.labs.cases import judge_by_cases
 from ds101.labs.specification import find_lab
 from ds101.labs.worlds.side_by_side import AT_ONCE
 
-POLL_INTERVAL = 0.2  # seconds between two looks at whether the pool is closed, or a sandbox has ended
+POLL_INTERVAL = 0.2  # seconds between two looks at whether a sandbox has ended
 BACKLOG = 64  # connections that wait at a listener
 ROOT = Path(__file__).parents[2]
 COURSE = "/course"  # where a sandbox finds the library
@@ -67,13 +67,11 @@ class SandboxPool:
         start: Start | None = None,
     ) -> None:
         self.lab, self.limits, self.isolation = lab, limits, isolation
-        self.networked = (
-            networked and bool(lab) and find_lab(lab).judging is judge_by_cases
-        )  # no node needs more than its listener
+        self._by_cases = bool(lab) and find_lab(lab).judging is judge_by_cases
+        self.networked = networked and self._by_cases  # no node needs more than its listener
         payload = {name: (one.shipped, one.labels) for name, one in solutions.items()}
         self._payload = pickle.dumps(payload)
         self._start = start or self._start_sandbox
-        self._over = threading.Event()
         self._running: dict[str, RunningSandbox] = {}
 
     def __enter__(self) -> Self:
@@ -81,6 +79,7 @@ class SandboxPool:
         names = [sandbox_name(node, world) for world in range(AT_ONCE) for node in NODES]
         self._paths = {name: str(self.folder.path / name) for name in (SOLO, *names)}
         self._listeners = {name: _listener(path) for name, path in self._paths.items()}
+        self._open, self._closed = socket.socketpair()  # closing the first wakes whoever waits for the second
         self._acceptor = threading.Thread(target=self._accept_connections, name="sandbox-pool", daemon=True)
         self._acceptor.start()
         processor_time.update({path: partial(self._processor_time, name) for name, path in self._paths.items()})
@@ -94,19 +93,21 @@ class SandboxPool:
         close_connections()
         for path in self._paths.values():
             del processor_time[path]
-        self._over.set()
+        self._open.shutdown(socket.SHUT_WR)
         self._acceptor.join()
         for one in self._running.values():
             one.kill()
-        for listener in self._listeners.values():
-            listener.close()
+        for end in (*self._listeners.values(), self._open, self._closed):
+            end.close()
         self.folder.remove()
 
     def _accept_connections(self) -> None:
         """Start a sandbox where somebody connects and none runs."""
-        while not self._over.is_set():
+        while True:
             idle = [one for name, one in self._listeners.items() if not self._runs(name)]
-            ready = select.select(idle, [], [], POLL_INTERVAL)[0]
+            ready = select.select([*idle, self._closed], [], [], POLL_INTERVAL)[0]
+            if self._closed in ready:
+                return
             for listener in ready:
                 (name,) = (name for name, one in self._listeners.items() if one is listener)
                 self._start_for(name, listener)
@@ -121,6 +122,7 @@ class SandboxPool:
     def _start_for(self, name: str, listener: socket.socket) -> None:
         command = [sys.executable, "-m", "autograder.inside", str(listener.fileno()), self.lab]
         command += ["node"] if name != SOLO else []
+        command += ["checks"] if self._by_cases else []
         command += ["alone"] if self.isolation == "bubblewrap" and self._start == self._start_sandbox else []
         with tempfile.TemporaryFile() as payload:
             payload.write(self._payload)

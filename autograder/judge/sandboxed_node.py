@@ -32,6 +32,7 @@ from ds101.errors import Mistake
 from ds101.explorer.recording_context import NondeterminismError, RecordingContext
 from ds101.model.messages import body_of
 from ds101.model.node import Node, on
+from ds101.processes.launcher import preload
 from ds101.simulation.simulated_node import SimulatedNode
 
 MOST_CHOICES = 1_000  # in one step, and among so many
@@ -58,6 +59,7 @@ class SandboxedNode(Node):
         """The class for the node of this name in one of several worlds, whose sandbox is ready: no day begins late."""
         members = {"__module__": cls.__module__, "_world": number}
         made: type[SandboxedNode] = type(cls.__name__, (cls,), members)
+        preload(__name__)  # or each node process imports it, after each crash
         Connection(_endpoint_of(made, name), "calls").close()
         return made
 

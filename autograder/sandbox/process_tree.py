@@ -88,8 +88,8 @@ def measure_use(folders: list[str], enough: int) -> ResourceUse:
 
 
 def _rough(folder: str) -> ResourceUse | None:
-    with suppress(OSError, IndexError, ValueError), open(f"{folder}/stat", "rb") as file:
-        fields = file.read().rpartition(b")")[2].split()
+    with suppress(OSError, IndexError, ValueError), open(f"{folder}/stat", "rb", buffering=0) as file:
+        fields = file.read(PAGE).rpartition(b")")[2].split()
         return ResourceUse(int(fields[21]) * PAGE, int(fields[17]))
     return None  # it has just ended
 

@@ -14,7 +14,8 @@ lab01: 0 of 1 points
 - checking.py         `check` and `judge`
 - export_solution.py  what `check` does instead in a graded notebook
 - missing_packages.py there, an import that fails costs nothing but itself
-- report.py           what a student reads
+- graded_kernel.py    the kernel that runs it
+- report.py           what a student reads; blame.py: which part to mend first
 - formatting.py       bytes, values and outcomes as text
 - numbered_requests.py requests that a client repeats until it is answered
 - submission.py       the parts of a solution, out of a notebook or a module

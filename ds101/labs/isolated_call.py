@@ -23,6 +23,7 @@ from typing import Any, Protocol
 
 from ds101.errors import LaunchError, NodeError
 from ds101.model.source_location import SourceLocation, is_user_code, user_frames
+from ds101.model.state import IMMUTABLE
 from ds101.processes import Process, spawn
 from ds101.processes.link import accept_from_child
 
@@ -215,7 +216,7 @@ def _call(function: Callable[..., Any], arguments: tuple[Any, ...], verbose: boo
 
 def make_portable(value: Any) -> Any:
     """A value that means the same in every process: plain data as it is, anything else by the name of its class."""
-    if value is None or type(value) in (bool, int, float, str, bytes):
+    if type(value) in IMMUTABLE:
         return value
     if type(value) in (list, tuple):
         return type(value)(map(make_portable, value))
