@@ -62,7 +62,7 @@ def test_the_room_in_a_container_is_told_and_what_to_do_where_a_submission_needs
     findings = list(examine(course))
     assert (True, "1.5 of 8 cores can be used here") in findings
     assert (True, "3 GiB of 4 GiB of memory are free here") in findings
-    assert (True, "grading runs 4 submissions at once, unless told otherwise") in findings
+    assert (True, "grading runs 4 submissions at once, unless told otherwise; of lab01, more if they fit") in findings
     monkeypatch.setattr("autograder.grading.doctor.capacity", lambda: Capacity(1.5, 4 * GIB, GIB, inf))
     assert (
         False,

@@ -12,6 +12,7 @@ Python, which takes about ten times as long.
 
 from __future__ import annotations
 
+import gc
 import importlib
 import multiprocessing
 import os
@@ -116,8 +117,9 @@ class Supervisor:
 
     def _do_preload(self, module: str) -> None:
         """Import a module of ours once, so that every process forked from now on has it."""
-        if START_METHOD == "fork":
+        if START_METHOD == "fork" and module not in sys.modules:
             importlib.import_module(module)
+            gc.freeze()  # a collection in a fork would copy all of it
 
     def _do_forget_disks(self, prefix: str) -> None:
         for name in [name for name in self.disks if name.startswith(prefix)]:

@@ -6,6 +6,7 @@ import random
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from math import inf
 from typing import Any
 
 from ds101.checks.answer import CheckResult, broken, holds, to_do
@@ -227,12 +228,13 @@ def works_in_proportion(trial: IsolatedWorker, case: Load) -> CheckResult:
 
 def measured(trial: IsolatedWorker, case: Load) -> CheckResult:
     """One comparison of little and much."""
-    times = []
+    times: list[float] = []
     for size in (case.size // GROWTH, case.size):
         stream = case.stream(size)
         pieces, sent = stream.pieces, stream.sent
-        repeats = [trial.work(pieces, timeout=6 * PATIENCE) for _ in range(REPEATS)]
-        for outcome in repeats:
+        least = inf
+        for _ in range(REPEATS):
+            outcome = trial.work(pieces, timeout=6 * PATIENCE)
             headline = f"The work could not be measured: decoding {case.shape} {format_outcome(outcome)}."
             if isinstance(outcome, Raised) and outcome.is_a(NotYet):
                 return to_do(outcome.words)
@@ -242,7 +244,10 @@ def measured(trial: IsolatedWorker, case: Load) -> CheckResult:
                 return broken(headline)
             if _made(outcome) != sent:
                 return broken(f"The work was not done: decoding {case.shape} did not give what was sent.")
-        times.append(min(outcome.value[0] for outcome in repeats if isinstance(outcome, Returned)))
+            least = min(least, outcome.value[0])
+            if times and least <= MOST_GROWTH * times[0]:
+                break  # another try could only make it less
+        times.append(least)
     little, much = times
     growth = much / max(little, 1e-6)
     steps = [

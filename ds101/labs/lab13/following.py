@@ -76,7 +76,7 @@ def wrong_answers(run: Run, *, votes: bool) -> Iterator[Wrong]:
     """The wrong answers, each held against a follower that was right so far.
 
     Without `votes`, nothing is concluded from them: a wrong vote would make a right log look wrong. With them, it ends
-    where a follower dies handling entries that it should refuse: if it took them unseen, its votes are not to blame.
+    where a follower dies handling entries: a mistake may then change its log unseen, and its votes are not to blame.
     """
     possible = {Expected()}  # more than one after a crash in the middle of a handler
     answers = {event.cause: event.body for event in run.trace if event.kind == "send"}
@@ -86,7 +86,7 @@ def wrong_answers(run: Run, *, votes: bool) -> Iterator[Wrong]:
         if event.kind == "crash":
             continue
         if answer is None and following is not None and following.kind == "crash":
-            if votes and event.body.get("entries") and not all(one.handle(event)[1]["success"] for one in possible):
+            if votes and event.body.get("entries"):
                 return
             possible = {half for one in possible for half in one.halfway(event)}
             continue
