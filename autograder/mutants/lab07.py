@@ -124,6 +124,7 @@ MUTANTS = [
         "little patience: a quarter of a second, whatever PATIENCE is",
         {WATCH: WATCH.replace("self.PATIENCE", "0.25")},
         HANDS,
+        LATE,
     ),
     mutant("more patience: five seconds", {WATCH: WATCH.replace("self.PATIENCE", "5")}, LATE, RESULT),
     mutant(

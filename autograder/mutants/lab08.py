@@ -85,7 +85,7 @@ MUTANTS = [
         ONE,
         ARRIVE,
     ),
-    mutant("opens old parcels: it takes every shard that arrives", {IS_NEWER: "if True:"}, ONE),
+    mutant("opens old parcels: it takes every shard that arrives", {IS_NEWER: "if True:"}, ONE, ARRIVE),
     mutant("sends once: what is lost is lost", {RESEND: "            pass\n        self.set"}, ARRIVE),
     mutant(
         "lets go at once: it forgets a shard when it has sent it",

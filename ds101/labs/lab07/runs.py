@@ -20,7 +20,7 @@ from ds101.labs.worlds.student_nodes import with_settings
 from ds101.labs.worlds.trial_runner import Trials
 from ds101.model.node import Node
 from ds101.trials import Run, Trial
-from ds101.trials.fault_schedule import FaultEvent, FaultKind, draw_faults, kill, kill_at, lasting, span, stop
+from ds101.trials.fault_schedule import FaultEvent, FaultKind, draw_faults, kill, kill_at, lasting, planned, span, stop
 from ds101.trials.trial import Nodes
 
 Crew = tuple[type[Node], Sequence[type[Node]]]  # a coordinator and its workers
@@ -91,13 +91,18 @@ def days(workers: int, work: Work, patience: float, lasts: float, faults: Sequen
     names = [f"n{number}" for number in range(2, workers + 2)]
     longest = 2 * patience * (workers + len(work.splits) + work.parts)
 
+    def trial(random: Random, kinds: Sequence[FaultKind]) -> Trial:
+        day = draw_faults(random, names, lasts if kinds else 0.0, kinds)
+        over = round(day.seconds + 0.05, 3)
+        now, late = (Call(COORDINATOR, Wait(), over + longest),), (Call(COORDINATOR, Wait(), longest, over),)
+        return Trial(None, random.randrange(2**31), over, (("ada", now), ("bob", now), ("eve", late)), day)
+
     def drawn(random: Random, size: int) -> Iterator[Trial]:
-        for number in range(1 + most * size):
-            kinds = [faults[0], faults[number % len(faults)], *random.choices(faults, k=number % 3)] if number else []
-            day = draw_faults(random, names, lasts if number else 0.0, kinds)
-            over = round(day.seconds + 0.05, 3)
-            now, late = (Call(COORDINATOR, Wait(), over + longest),), (Call(COORDINATOR, Wait(), longest, over),)
-            yield Trial(None, random.randrange(2**31), over, (("ada", now), ("bob", now), ("eve", late)), day)
+        yield trial(random, [])
+        for number in range(1, 1 + most * size):
+            yield trial(random, [faults[0], faults[number % len(faults)], *random.choices(faults, k=number % 3)])
+        if kill_coordinator in faults:  # with every seed: it begins anew late, when workers may have much waiting
+            yield trial(Random(0), [planned("crash", COORDINATOR, begin=0.9 * lasts, end=lasts)])
 
     return drawn
 

@@ -104,6 +104,20 @@ def server_days(setting: Setting, days: int, random: Random, size: int) -> Itera
         old_news = (slow_pair, lost_confirmations, slow_links)[number % 3]
         kinds = [IN_MOVES, old_news, *random.choices(FAULTS, k=number % 4)]
         yield generator.day(kinds, generator.operator(moves=12), calls=25)
+    yield old_copies(setting, Random(0))  # the same with every seed
+
+
+def old_copies(setting: Setting, random: Random) -> Trial:
+    """A shard goes round. Its first owner hears no confirmation and keeps sending it; n3 hears one two moves late."""
+    generator = WorkloadGenerator(random, setting, transfers=False)
+    end = 0.8 * generator.seconds
+    faults = (
+        planned("drop", ShardInstalled.__name__, "n2", FIRST, 1_000, end=end),
+        planned("one link", "n4", "n3", ("delay", 0.4 * end), ("one_way", True), end=end),
+        planned("partition", ["n4"], [CONTROLLER], end=end),
+    )
+    orders = [Call(CONTROLLER, Assign(0, owner), 0.1, end / 8) for owner in ("n2", "n3", "n4", FIRST, "n3")]
+    return generator.day(faults, orders, calls=25)
 
 
 def one_away(setting: Setting, days: int, random: Random, size: int) -> Iterator[Trial]:
