@@ -63,9 +63,16 @@ def said(ran: ExecutedNotebook, number: int) -> str:
 
 def test_cells_run_in_order_and_an_error_stops_none():
     ran = run("x = 1", "1 / 0", "import sys; print('oh', file=sys.stderr)", "x + 1")
+    assert ran.notes == ()
     assert [said(ran, number) for number in (1, 2, 3, 4)] == ["", "ZeroDivisionError", "oh\n", "2"]
     assert ran.notebook.cells[2].outputs[0].name == "stderr"
-    assert ran.notes == ()
+
+
+@pytest.mark.parametrize("isolation", ["bubblewrap", "none"])
+def test_submitted_modules_can_be_imported_and_hide_no_others(isolation):
+    files = [("mine.py", b"x = 1"), *((f"{name}.py", b"1 / 0") for name in ("ds101", "random", "typing"))]
+    ran = run("import ds101, mine, random; mine.x", files=files, isolation=isolation)
+    assert (ran.notes, said(ran, 1)) == ((), "1")
 
 
 def test_a_kernel_sees_the_library_and_the_submission_and_that_it_is_graded():
