@@ -13,7 +13,7 @@ from ds101.model.node import on
 
 
 class Memory:
-    """Files in memory: for simulations, and for who reads a trace."""
+    """Files in memory: for simulations, and for checks, whose verdicts no file system should decide."""
 
     def __init__(self) -> None:
         self.files: dict[str, list[Pair]] = {}

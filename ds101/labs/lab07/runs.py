@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from random import Random
-from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from ds101.history import Call
@@ -16,10 +15,9 @@ from ds101.labs.lab07.given import COORDINATOR, COUNT, FILES, Job, Pair, Wait
 from ds101.labs.lab07.members import PAGES, Foreman, Hand, Straggler, deploy
 from ds101.labs.specification import Parts
 from ds101.labs.worlds import ModelCheckStage, ProcessStage, SimulationStage
-from ds101.labs.worlds.student_nodes import with_settings
 from ds101.labs.worlds.trial_runner import Trials
 from ds101.model.node import Node
-from ds101.trials import Run, Trial
+from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultEvent, FaultKind, draw_faults, kill, kill_at, lasting, planned, span, stop
 from ds101.trials.trial import Nodes
 
@@ -107,15 +105,6 @@ def days(workers: int, work: Work, patience: float, lasts: float, faults: Sequen
     return drawn
 
 
-class OnDisk(ProcessStage):
-    """Real processes, whose files are real ones, in a folder that is gone afterwards."""
-
-    def run(self, nodes: Nodes, trial: Trial) -> Run:
-        assert isinstance(nodes, dict)
-        with TemporaryDirectory() as folder:
-            return super().run({**nodes, FILES: with_settings(nodes[FILES], FOLDER=folder)}, trial)
-
-
 def worlds(
     who: str,
     cast: Callable[[Parts, int], Crew],
@@ -142,7 +131,7 @@ def worlds(
     return (
         SimulationStage(f"{who}, words", *world(4, WORDS, patience[0], lasts)),
         SimulationStage(f"{who}, an index", *world(few, INDEX, patience[1], lasts)),
-        OnDisk(f"{who}, real processes", *world(4, WORDS, 0.5, 1, most=1), slack=0.03),
+        ProcessStage(f"{who}, real processes", *world(4, WORDS, 0.5, 1, most=1), slack=0.03),
     )
 
 
