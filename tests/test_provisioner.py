@@ -113,6 +113,11 @@ def test_a_cell_that_ignores_the_interrupt_ends_with_its_kernel(monkeypatch):
     )
 
 
+def test_a_kernel_that_ends_at_its_start_is_told_with_its_exit_status(monkeypatch):
+    monkeypatch.setattr("autograder.sandbox.provisioner.BEGIN", "exit 3")
+    assert run("1").notes == ("No cell was run: the kernel did not start (it ended with exit status 3).",)
+
+
 def test_a_notebook_has_a_time_too():
     ran = run("import time; time.sleep(60)", "print(2)", limits=Limits(cell=60, notebook=2))
     assert said(ran, 2) == ""

@@ -144,9 +144,16 @@ class KernelRun:
         except NoSandbox:
             raise
         except Exception as error:
-            self.notes.append(f"No cell was run: the kernel did not start ({error}).")
+            self.notes.append(f"No cell was run: the kernel did not start ({self._how_it_ended() or error}).")
             return False
         return True
+
+    def _how_it_ended(self) -> str:
+        """Empty if the kernel's process never began, or still runs."""
+        sandboxed = self._provisioner.sandboxed if self.manager.provisioner else None
+        if sandboxed is None or (status := sandboxed.process.poll()) is None:
+            return ""
+        return f"it {sandboxed.ended_by or f'ended with exit status {status}'}"
 
     async def _run_cells(self) -> None:
         if self.imports:

@@ -72,19 +72,16 @@ def count_seccomp_filters(process: str) -> int | None:
 
 def kill_orphans() -> None:
     """End the inner processes of our sandboxes whose outer ones are gone."""
-    for process in psutil.process_iter(["name", "cmdline"]):
-        if process.info["name"] == "bwrap" and WAIT in (process.info["cmdline"] or ()):
-            with suppress(psutil.Error):
-                if _is_inside(process.pid) and not _is_bubblewrap(process.parent()):
-                    process.kill()
+    for pid in filter(_is_inside, psutil.pids()):
+        with suppress(psutil.Error, OSError):  # it has just ended
+            process = psutil.Process(pid)
+            parent = psutil.Process(process.ppid())  # `parent()` finds none if the clock is set meanwhile
+            if process.name() == "bwrap" and WAIT in process.cmdline() and parent.name() != "bwrap":
+                process.kill()
 
 
 def _is_inside(process: int) -> bool:
     """Whether it is the first process of a namespace below ours."""
     with suppress(OSError):
-        return bool(re.search(r"^NSpid:\t\d+.*\t1$", Path("/proc", str(process), "status").read_text(), re.MULTILINE))
+        return bool(re.search(rb"(?m)^NSpid:\t\d+.*\t1$", Path("/proc", str(process), "status").read_bytes()))
     return False
-
-
-def _is_bubblewrap(process: psutil.Process | None) -> bool:
-    return process is not None and process.name() == "bwrap"
