@@ -114,4 +114,4 @@ def test_a_group_that_can_not_be_joined_stops_nothing(bubblewrap, delegated):
 
 def test_questions_share_the_cores_that_submissions_leave():
     here = Capacity(cores=4.0, memory=8 << 30, free_memory=8 << 30, free_processes=1000)
-    assert [questions_at_once(submissions, here) for submissions in (1, 2, 3, 50)] == [4, 2, 1, 1]
+    assert [questions_at_once(submissions, here) for submissions in (1, 2, 3, 4, 50)] == [6, 3, 2, 1, 1]

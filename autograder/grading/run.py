@@ -24,6 +24,7 @@ from ds101.processes.capacity import Capacity, capacity
 
 WORKERS_PER_CORE = 3  # a submission often waits
 WAITING_PER_CORE = 5  # one of a lab without simulated runs waits for three quarters of its time
+QUESTIONS_PER_CORE = 1.5  # a question waits for its real processes
 # What a worker needs, with the sandboxes that it starts. Solutions took 190 to 340 MiB, and 28 to 44 threads.
 MEMORY = 512 << 20
 PROCESSES = 64
@@ -156,7 +157,7 @@ def worker_count(
 
 def questions_at_once(submissions: int, here: Capacity | None = None) -> int:
     """How many questions of each submission: more than one where there are more cores than submissions."""
-    return max(1, int((here or capacity()).cores) // submissions)
+    return max(1, int(QUESTIONS_PER_CORE * (here or capacity()).cores) // submissions)
 
 
 def _room(here: Capacity, per_core: int) -> int:
