@@ -75,9 +75,15 @@ def kill_orphans() -> None:
     for pid in filter(_is_inside, psutil.pids()):
         with suppress(psutil.Error, OSError):  # it has just ended
             process = psutil.Process(pid)
-            parent = psutil.Process(process.ppid())  # `parent()` finds none if the clock is set meanwhile
-            if process.name() == "bwrap" and WAIT in process.cmdline() and parent.name() != "bwrap":
+            if process.name() == "bwrap" and WAIT in process.cmdline() and not _is_bubblewrap(process.ppid()):
                 process.kill()
+
+
+def _is_bubblewrap(pid: int) -> bool:
+    """False also for a process that is gone, or hidden from us."""
+    with suppress(psutil.NoSuchProcess):
+        return psutil.Process(pid).name() == "bwrap"
+    return False
 
 
 def _is_inside(process: int) -> bool:
