@@ -27,9 +27,9 @@ from ds101.labs.lab08 import (
 )
 from ds101.labs.lab08.accounts import one_after_the_other
 from ds101.labs.lab08.assigning import fair_shares, nothing_else_moves, one_a_number
-from ds101.labs.lab08.clients import AUDITOR, accounts_by_shard
-from ds101.labs.lab08.serving import shards_arrive, the_others_go_on
-from ds101.labs.lab08.transferring import the_sum_stays
+from ds101.labs.lab08.clients import AUDITOR, ROUNDS, accounts_by_shard
+from ds101.labs.lab08.serving import settled_at, shards_arrive, the_others_go_on
+from ds101.labs.lab08.transferring import the_sum_stays, transfers_end
 from ds101.labs.specification import Property
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder
@@ -126,6 +126,19 @@ def test_in_the_end_each_shard_is_where_it_belongs_and_nobody_sends_it() -> None
     assert "n1 still sent shard" in broken(shards_arrive, moved(away, here, parcel=5.0))
     late = operation(AUDITOR, 1, "n1", 4.0, Balances({"a0": 100}), a0=0)
     assert "n1 was asked for it, and answered Balances" in broken(shards_arrive, moved(late))
+
+
+@pytest.mark.parametrize(
+    ("early", "answered", "verdict"),
+    [(0, ROUNDS, HOLDS), (0, ROUNDS - 1, BROKEN), (1, ROUNDS, Verdict.INCONCLUSIVE)],
+)
+def test_an_audit_that_began_too_early_accuses_nobody(early: int, answered: int, verdict: Verdict) -> None:
+    begin, audits = settled_at(moved()) + 0.1 - 0.2 * early, []
+    for place in range(4 * ROUNDS):
+        turn, server = divmod(place, 4)
+        reply = NotMine() if server else Balances({"a0": 100}) if turn < answered else None
+        audits.append(operation(AUDITOR, turn + 1, f"n{server + 1}", begin + 0.2 * place, reply, a0=0))
+    assert transfers_end.check(moved(*audits)).verdict is verdict
 
 
 def test_who_keeps_a_shard_must_go_on_serving_it() -> None:

@@ -137,9 +137,9 @@ class WorkloadGenerator:
         looks = [self.everybody] * ROUNDS if self.transfers else [names[:1] for names in self.accounts]
         for place, names in enumerate(looks, start=1):
             number = AGAIN if place == ROUNDS and self.transfers else NEXT
-            look = Update(AUDITOR, number, dict.fromkeys(names, 0))
-            yield from self.to_all_servers(look, 4 * self.setting.retry, after)
-            after = 0.0
+            for server in SERVERS:
+                yield Call(server, Update(AUDITOR, number, dict.fromkeys(names, 0)), 4 * self.setting.retry, after)
+                after, number = 0.0, AGAIN
 
     def day(self, faults: Iterable[FaultKind] | FaultSchedule, orders: Iterable[Call], calls: int) -> Trial:
         """All of them, and these faults."""

@@ -74,12 +74,11 @@ def transfers_end(run: Run) -> CheckResult:
     accounts has an answer, and has it again when it asks again. Servers that have no shards may be gone by then."""
     settled = settled_at(run)
     audits = [one for one in run.history if one.client == AUDITOR and one.began >= settled]
-    rounds = [audits[begin : begin + len(SERVERS)] for begin in range(0, len(audits), len(SERVERS))]
-    if len(rounds) < ROUNDS:
+    if len(audits) < ROUNDS * len(SERVERS):
         return inconclusive("Nobody asked in the end.")
-    *looks, again = rounds
+    looks, again = audits[: -len(SERVERS)], audits[-len(SERVERS) :]
     shown = Span(audits[0].began, run.ended_at)
-    if not any(isinstance(one.reply, Balances) for some in looks for one in some):
+    if not any(isinstance(one.reply, Balances) for one in looks):
         return broken(f"Nobody answered who asked for all accounts in the end.{left_open(run)}", evidence=shown)
     silent = [one.node for one in again if one.reply is None and one.node not in run.down]
     if len(silent) > 1:  # one of them may wait for a lock
