@@ -135,6 +135,7 @@ class ShardServer(Member):
             mine = {one: has for one, has in after.items() if done and self.shard_of(one) == shard}
             record["accounts"] = {**record["accounts"], **mine}
             record["told"] = {**record["told"], f"{update.client} {update.number}": [done, after]}
+            record.pop("lock", None)  # a Bank unlocks in the same assignment: it can die between two
             self.storage[str(shard)] = record
         return list(record["told"][f"{update.client} {update.number}"])
 
@@ -209,7 +210,6 @@ class Bank(ShardServer):
         update, found = decided.request, decided.balances or {}
         for shard in sorted({*map(self.shard_of, update.amounts)}):
             if self.is_here(shard) and not self.has_answered(shard, update):
-                self.storage[str(shard)] = self.record(shard) | {"lock": None}
                 self.carry_out(shard, update, found)
         first = min(map(self.shard_of, update.amounts))
         client = self.clients.pop(f"{update.client} {update.number}", None)

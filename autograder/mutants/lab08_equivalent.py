@@ -42,7 +42,6 @@ EQUIVALENT = {  # by solution
         "Bank.finish: `decided.balances` for `decided.balances or {}`": SAME,
         "Bank.finish: `not self.has_answered(shard, update)` for "
         "`self.is_here(shard) and (not self.has_answered(shard, update))`": COPY,
-        "Bank.finish: `self.storage[str(shard)] = self.record(shard) | {'lock': None}` one step later": ORDER,
         "Bank.serve: without `self.clients[f'{update.client} {update.number}'] = client`": LATER,
         "Bank.finish: without `if client and self.is_here(first): ...`": LATER,
         "Bank.finish: without `self.reply(client, self.carry_out(first, update, {}))`": LATER,
