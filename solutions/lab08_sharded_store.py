@@ -61,10 +61,10 @@ paid_twice()
 # | n1 writes its part, unlocks, and answers the client | *a* has 70 | *b* has 130 |
 #
 # **System model of this lab.** There is one controller, and there are servers that come and go. Each of them stands
-# for a whole group of replicas, as in lab13: it may be silent for a while, or be killed at any moment and restart, and
-# what it has stored is never lost. Links may lose, duplicate, reorder and delay messages, and be cut. Nobody lies. A
-# client sends its next request when it has an answer to the last one, and repeats a request until then. It may also
-# give up, and never come back.
+# for a whole group of replicas, as in lab13: it may be silent for a while, or be killed at any moment, also between
+# two assignments to its storage, and restart. What it has stored is never lost. Links may lose, duplicate, reorder and
+# delay messages, and be cut. Nobody lies. A client sends its next request when it has an answer to the last one, and
+# repeats a request until then. It may also give up, and never come back.
 
 # %% [markdown]
 # ## The API

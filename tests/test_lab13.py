@@ -7,12 +7,14 @@ from typing import Any
 
 import pytest
 
-from autograder.mutants import reference
+from autograder.mutants import listed, reference
+from autograder.mutants.lab13 import KEEP_VOTE
 from ds101 import Simulation, Trace
 from ds101.cluster.frames import Envelope, brief, decode_envelope, encode_line
 from ds101.errors import Timeout
 from ds101.event import Event
 from ds101.history import History, Operation
+from ds101.labs import judge
 from ds101.labs.lab13 import (
     AppendEntries,
     AppendReply,
@@ -261,3 +263,10 @@ def test_a_long_message_between_real_processes_is_passed_over():
     assert leads_rightly(run).verdict is HOLDS
     assert keeps_confirmed(run).verdict is HOLDS
     assert not list(run.sent(AppendEntries))
+
+
+def test_a_follower_may_store_its_term_before_its_vote() -> None:
+    edits = {KEEP_VOTE: KEEP_VOTE.replace("voted_for", "self.voted_for") + KEEP_VOTE}
+    follower, *_ = listed("lab13", "stores the term first", edits).parts()
+    report = judge("lab13", follower)
+    assert {report.verdict_of(one) for one in report.asked} == {Verdict.HOLDS}, report.text()

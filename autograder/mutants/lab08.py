@@ -32,6 +32,8 @@ ARRIVED = "if version == confirmed.version:"
 ONCE = "if request.number > done:\n            found"
 ANSWERED = "request.client: [request.number, balances]"
 ELSEWHERE = "if not self.has(number):"
+PAY = "            self.keep(number, version, place, self.changed(content, request, balances or {}, balances))\n"
+UNPACK = "            self.keep(shard.shard, shard.version, self.id, shard.content)\n"
 # A bank
 KNOWN = "self.owners = [FIRST] * self.SHARDS"
 HELD = 'lock = self.shard(number)[2].get("lock")'
@@ -69,6 +71,17 @@ MUTANTS = [
         FAIR,
         NOTHING_ELSE,
         NUMBER,
+    ),
+    mutant(
+        "stores the number last: a crash before that leaves new owners under the old number",
+        {STORE: '        self.storage["latest"] = (self.number, servers, owners)\n' + STORE},
+        NUMBER,
+    ),
+    mutant("stores the answer first: then the balances", {PAY: PAY.replace("balances or ", "") + PAY}, ONE),
+    mutant(
+        "unpacks in two steps: first the balances, then the answers",
+        {UNPACK: UNPACK.replace("shard.content", '{**shard.content, "answers": {}}') + UNPACK},
+        ONE,
     ),
     mutant(
         "forgets its clients: only the balances move",
@@ -131,6 +144,12 @@ MUTANTS = [
             BEFORE: "order = [*dict.fromkeys(shards)]\n        number = order[order.index(decision.shard) - 1]",
         },
         END,
+    ),
+    mutant(
+        "unlocks first: then it writes its part",
+        {WRITE: f"{KEEP_LOCK.replace(': lock', ': None')}\n        {WRITE}"},
+        SUM,
+        AFTER,
     ),
     mutant("asks once: what is lost leaves a lock for ever", {GO_ON: "            pass\n"}, END),
     mutant(

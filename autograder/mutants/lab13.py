@@ -35,10 +35,19 @@ REMEMBER = "            self.answers[request.client] = (request.number, value)\n
 ANSWER = "            self.waiting[request.client, request.number] = client\n"
 SHORT = "if self.applied - self.entries.start > self.MOST_ENTRIES:"
 BEHIND = "if current and index > self.committed:"
+KEEP_VOTE = '        self.storage["vote"] = (term, voted_for)\n'
+COMPACT = "            self.keep_log(self.entries.compact(self.applied, term, [self.values, self.answers]))\n"
+INSTALL = "            self.keep_log(self.entries.compact(index, snapshot.last_included_term, snapshot.state))\n"
+CUT = '            self.storage["log"] = self.entries.compact({}, self.entries.state or [dict(), dict()])\n'
 
 MUTANTS = [
     # A follower
     mutant("remembers the term only: after a crash it votes again", {RECALL: f"{RECALL}[0], None"}, VOTE),
+    mutant(
+        "stores the vote before the term: a crash in between leaves the old term without its vote",
+        {KEEP_VOTE: KEEP_VOTE.replace("(term", "(self.term") + KEEP_VOTE},
+        VOTE,
+    ),
     mutant("compares lengths: the longer log wins", {UP_TO_DATE: "theirs[1] >= self.entries.last_index"}, VOTE),
     mutant("votes for any log: whoever comes first has its vote", {UP_TO_DATE: "True"}, VOTE),
     mutant("takes everything: it does not look at the entry before", {MATCHES: "True"}, LOG),
@@ -145,6 +154,16 @@ MUTANTS = [
         "refuses what its snapshot covers: and all that comes with it",
         {"if covered > 0:": "if False:"},
         AWAY,
+    ),
+    mutant(
+        "cuts its log first: then it stores the snapshot",
+        {COMPACT: CUT.format("self.applied, term") + COMPACT},
+        NOTHING,
+    ),
+    mutant(
+        "installs in two steps: first where the snapshot ends, then what is in it",
+        {INSTALL: CUT.format("index, snapshot.last_included_term") + INSTALL},
+        NOTHING,
     ),
     mutant("takes no snapshot: it only confirms it", {BEHIND: "if False:"}, AWAY, NOTHING),
 ]

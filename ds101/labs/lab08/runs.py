@@ -21,6 +21,7 @@ from ds101.labs.lab08.given import (
     ShardInstalled,
 )
 from ds101.labs.lab08.members import FAST, SERVERS, SLOW, Assign, Setting, nodes, servers
+from ds101.labs.lab08.torn_writes import torn_changes, torn_moves, torn_transfers
 from ds101.labs.worlds import ProcessStage, SimulationStage
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import (
@@ -67,6 +68,7 @@ def changes(random: Random, size: int) -> Iterator[Trial]:
             calls += [Call(CONTROLLER, one, 0.02, after=0.01) for one in (*[request] * 5, GetConfiguration())]
         day = draw_faults(random, [CONTROLLER], 0.9, [short_deaths])
         yield Trial(None, random.randrange(2**31), 1.2, ((OPERATOR, tuple(calls)),), day)
+    yield from torn_changes()
 
 
 def lost_confirmations(random: Random, _: Sequence[str], seconds: float) -> Iterator[FaultEvent]:
@@ -173,9 +175,11 @@ ASSIGNING = tuple(
 )
 DAYS = SimulationStage("shards that move", servers(FAST, "ShardServer"), partial(server_days, FAST, 7))
 AWAY = SimulationStage("a server that is away", servers(SLOW, "ShardServer"), partial(one_away, SLOW, 4))
+TORN_MOVES = SimulationStage("crashes inside moves", servers(SLOW, "ShardServer"), lambda *_: torn_moves(SLOW))
 REAL_DAYS = ProcessStage("five processes", servers(REAL, "ShardServer"), partial(one_away, REAL, 1), slack=REAL.retry)
 BANK_DAYS = (
     SimulationStage("transfers", servers(FAST, "Bank"), partial(bank_days, FAST, 5)),
     SimulationStage("transfers without the first server", servers(SLOW, "Bank"), partial(first_server_lost, SLOW)),
+    SimulationStage("crashes inside transfers", servers(SLOW, "Bank"), lambda *_: torn_transfers(SLOW)),
     ProcessStage("five processes, transfers", servers(REAL, "Bank"), partial(bank_days, REAL, 1), slack=REAL.retry),
 )

@@ -12,7 +12,7 @@ from ds101.labs.lab08.clients import AUDITOR, SETTLED
 from ds101.labs.lab08.given import FIRST, Balances, InstallShard, NotMine, Update, is_answer
 from ds101.labs.lab08.members import SERVERS, settings_of
 from ds101.labs.lab08.owners import changes, kept_by
-from ds101.labs.lab08.runs import AWAY, DAYS, REAL_DAYS
+from ds101.labs.lab08.runs import AWAY, DAYS, REAL_DAYS, TORN_MOVES
 from ds101.labs.lab08.stories import about_accounts, without_routine
 from ds101.labs.specification import property_of
 from ds101.trials import Run
@@ -29,7 +29,7 @@ NEWS = 10  # RETRY_INTERVALs, after which no old message is on its way
     title="one server at a time",
     hint="Which two servers had this shard at that moment, or what did the first one not tell the second?",
     needs=NEEDS,
-    worlds=(DAYS, AWAY, REAL_DAYS),
+    worlds=(DAYS, AWAY, TORN_MOVES, REAL_DAYS),
     shown=about_accounts,
 )
 def one_server_at_a_time(run: Run) -> CheckResult:
@@ -60,7 +60,7 @@ def settled_at(run: Run) -> Seconds:
     title="shards arrive",
     hint="Where is this shard now? Who has to send what again, and until when?",
     needs=NEEDS,
-    worlds=(DAYS, AWAY, REAL_DAYS),
+    worlds=(DAYS, AWAY, TORN_MOVES, REAL_DAYS),
     live=True,
     shown=without_routine,
 )

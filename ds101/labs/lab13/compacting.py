@@ -8,7 +8,7 @@ from ds101.labs.lab13.following import fields
 from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.logs import APPEND, INSTALL, REPLY, known_events
 from ds101.labs.lab13.requests import as_if_alone
-from ds101.labs.lab13.runs import COMPACT_STORES, FEW, GROWTH, MANY, OVERLAPS
+from ds101.labs.lab13.runs import COMPACT_STORES, FEW, GROWTH, MANY, OVERLAPS, TORN_SNAPSHOTS
 from ds101.labs.lab13.storing import answers_requests
 from ds101.labs.specification import property_of
 from ds101.labs.worlds.student_nodes import Measured
@@ -87,7 +87,7 @@ def takes_entries(run: Run) -> CheckResult:
     title="snapshots change nothing",
     hint="Besides its values: what does a store need to go on from a snapshot as if it had carried out every request?",
     needs=NEEDS,
-    worlds=COMPACT_STORES,
+    worlds=(TORN_SNAPSHOTS, *COMPACT_STORES),
 )
 def snapshots_change_nothing(run: Run) -> CheckResult:
     """With short logs, too, each request is carried out once, at one instant. No node loses what it has confirmed."""

@@ -60,7 +60,8 @@ class Expected(NamedTuple):
         after, _ = self.handle(event)
         shared = sum(1 for _ in takewhile(lambda pair: pair[0] == pair[1], zip(self.log, after.log, strict=False)))
         logs = {log[:end] for log in (self.log, after.log) for end in range(shared, len(log) + 1)}
-        for (term, voted_for, _), log in product((self, self.seeing(event.body["term"]), after), logs):
+        term_first = self._replace(term=after.term)  # with the old vote: that costs one election at most
+        for (term, voted_for, _), log in product((self, term_first, self.seeing(after.term), after), logs):
             yield Expected(term, voted_for, log)
 
 

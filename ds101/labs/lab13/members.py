@@ -65,6 +65,12 @@ def tiny_store(parts: Parts) -> type[Node]:
     return judged(parts["CompactStore"], entries=1)
 
 
+def two_that_stand(parts: Parts) -> dict[str, type[Node]]:
+    """Three with short logs. n3 never stands, so whichever of the others runs will lead."""
+    chosen = compact_store(parts)
+    return {"n1": chosen, "n2": chosen, "n3": with_settings(chosen, ELECTION_TIMEOUT=NEVER)}
+
+
 def measured_store(parts: Parts) -> dict[str, type[Node]]:
     """Three that can be measured; only n1 ever stands."""
     chosen = judged(parts["CompactStore"], entries=20)

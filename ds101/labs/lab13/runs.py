@@ -11,6 +11,7 @@ from ds101.labs.lab12.members import FAST, SLOW, Timing
 from ds101.labs.lab13 import members
 from ds101.labs.lab13.eras import messages, votes_after_a_conflict
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
+from ds101.labs.lab13.torn_writes import torn_snapshots, torn_votes
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.worlds import ProcessStage, SimulationStage
 from ds101.labs.worlds.student_nodes import Measure
@@ -60,6 +61,7 @@ def old_messages(random: Random, size: int) -> Iterator[Trial]:
         day = draw_faults(random, ["n1"], seconds, random.choices((IN_VOTE, IN_APPEND, kill), k=random.randint(0, 4)))
         yield Trial(None, random.randrange(2**31), seconds, (("c1", tuple(calls)),), day)
     yield Trial(None, workload={"c1": [Call("n1", one, 0.02) for one in votes_after_a_conflict()]})
+    yield from torn_votes()
 
 
 def reigns(random: Random, size: int) -> Iterator[Trial]:
@@ -280,6 +282,7 @@ REAL = ProcessStage("five processes", members.store, real_days, slack=FAST.elect
 COMPACT_DAYS = SimulationStage("bad days, short logs", members.compact_store, compact_days)
 TINY_DAYS = SimulationStage("bad days, tiny logs", members.tiny_store, tiny_days)
 OVERLAPS = SimulationStage("a follower with a short log", members.compact_follower, overlaps)
+TORN_SNAPSHOTS = SimulationStage("crashes inside snapshots", members.two_that_stand, lambda *_: torn_snapshots())
 COMPACT_REAL = ProcessStage("five processes, short logs", members.compact_store, real_days, slack=FAST.election[0] / 10)
 GROWTH = SimulationStage("two thousand requests", members.measured_store, many_requests)
 

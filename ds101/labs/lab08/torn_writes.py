@@ -1,0 +1,71 @@
+"""Days on which nodes die between two storage assignments, at each step of a task in turn: chance rarely hits these."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import product
+from random import Random
+
+from ds101.history import Call
+from ds101.labs.lab08.clients import AUDITOR, OPERATOR, WorkloadGenerator
+from ds101.labs.lab08.given import CONTROLLER, Configuration, InstallShard, Join, Leave, ShardInstalled, Update
+from ds101.labs.lab08.members import SERVERS, Assign, Setting
+from ds101.trials import Trial
+from ds101.trials.fault_schedule import TEARS, FaultSchedule, draw_faults, kill_all_during
+from ds101.world.faults import ANY
+
+HOP = 0.001  # seconds that every message takes
+HOPS = 9  # messages of a transfer, one after the other, that are tried
+
+
+def torn_changes() -> Iterator[Trial]:
+    """The controller dies at each change, and is told again."""
+    for effects in TEARS:
+        deaths, workload = [], {}
+        for turn, request in enumerate((Join("n2"), Join("n3"), Leave("n1"), Join("n4"))):
+            begin = 0.2 * turn
+            deaths.append(kill_all_during(type(request).__name__, effects, begin, begin + 0.03))
+            workload[f"{OPERATOR}{turn}"] = [Call(CONTROLLER, request, 0.02, after) for after in (begin + 0.01, 0.05)]
+        yield Trial(None, effects, 0.8, workload, draw_faults(Random(0), [CONTROLLER], 0.8, deaths))
+
+
+def torn_moves(setting: Setting) -> Iterator[Trial]:
+    """Somebody pays, and the shard moves. Servers die at one of these steps; then the payment comes again."""
+    generator, retry = WorkloadGenerator(Random(0), setting, transfers=False), setting.retry
+    for effects in TEARS:
+        deaths, workload = [], {}
+        for shard, step in enumerate((Update, Configuration, InstallShard, ShardInstalled)):
+            begin, (one, other) = (2.25 + 12 * shard) * retry, generator.accounts[shard]
+            deaths.append(kill_all_during(step.__name__, effects, begin, begin + 3 * retry))
+            payment = Update(f"ada{shard}", 1, {one: -10, other: 10})
+            look = Update(f"bob{shard}", 1, {one: 0, other: 0})
+            workload[payment.client] = [
+                *generator.to_all_servers(payment, retry / 4, begin),
+                *generator.to_all_servers(payment, retry / 4, 8 * retry),
+            ]
+            workload[look.client] = [*generator.to_all_servers(look, retry / 4, begin + 10 * retry)]
+            workload[f"{OPERATOR}{shard}"] = [Call(CONTROLLER, Assign(shard, SERVERS[1]), 0.1, begin + retry / 4)]
+        yield _audited(generator, workload, draw_faults(Random(0), SERVERS, generator.seconds, deaths))
+
+
+def torn_transfers(setting: Setting) -> Iterator[Trial]:
+    """Servers die one message later in each transfer, whatever its type. Somebody reads; then it comes again."""
+    generator, retry = WorkloadGenerator(Random(0), setting, transfers=True), setting.retry
+    one, other, *_ = generator.everybody
+    for victims, effects in (*product([SERVERS], TEARS), (SERVERS[:1], 1), (SERVERS[1:], 1)):
+        deaths, workload = [], {OPERATOR: [Call(CONTROLLER, Assign(1, SERVERS[1]), 0.1)]}
+        for hop in range(HOPS):
+            begin = (4.25 + 5 * hop) * retry  # between two ticks of the servers' timers
+            deaths.append(kill_all_during(ANY, effects, begin + (hop + 0.5) * HOP, begin + retry / 5))
+            transfer = Update(f"ada{hop}", 1, {one: -10, other: 10})
+            look = Update(f"bob{hop}", 1, dict.fromkeys(generator.everybody, 0))
+            workload[transfer.client] = [
+                *generator.to_all_servers(transfer, retry / 4, begin),
+                *generator.to_all_servers(transfer, retry, 3 * retry),
+            ]
+            workload[look.client] = [*generator.to_all_servers(look, 3 * retry, begin + retry / 3)]
+        yield _audited(generator, workload, draw_faults(Random(0), victims, generator.seconds, deaths))
+
+
+def _audited(generator: WorkloadGenerator, workload: dict[str, list[Call]], day: FaultSchedule) -> Trial:
+    return Trial(None, 0, generator.seconds, {**workload, AUDITOR: [*generator.auditor()]}, day, (HOP, HOP))
