@@ -209,7 +209,7 @@ class Bank(ShardServer):
     def finish(self, decided: Decided, _: str) -> None:
         update, found = decided.request, decided.balances or {}
         for shard in sorted({*map(self.shard_of, update.amounts)}):
-            if self.is_here(shard) and not self.has_answered(shard, update):
+            if self.is_here(shard):
                 self.carry_out(shard, update, found)
         first = min(map(self.shard_of, update.amounts))
         client = self.clients.pop(f"{update.client} {update.number}", None)

@@ -40,8 +40,6 @@ EQUIVALENT = {  # by solution
         "Bank.advance: `Decided(update, type(shard)(), found)` for `Decided(update, shard, found)`": "Nobody reads it.",
         "Bank.lock: `self.storage[str(shard)] = record | {'lock': mine}` one step later": ORDER,
         "Bank.finish: `decided.balances` for `decided.balances or {}`": SAME,
-        "Bank.finish: `not self.has_answered(shard, update)` for "
-        "`self.is_here(shard) and (not self.has_answered(shard, update))`": COPY,
         "Bank.serve: without `self.clients[f'{update.client} {update.number}'] = client`": LATER,
         "Bank.finish: without `if client and self.is_here(first): ...`": LATER,
         "Bank.finish: without `self.reply(client, self.carry_out(first, update, {}))`": LATER,

@@ -8,10 +8,10 @@ from random import Random
 
 from ds101.history import Call
 from ds101.labs.lab08.clients import AUDITOR, OPERATOR, WorkloadGenerator
-from ds101.labs.lab08.given import CONTROLLER, Configuration, InstallShard, Join, Leave, ShardInstalled, Update
+from ds101.labs.lab08.given import CONTROLLER, FIRST, Configuration, InstallShard, Join, Leave, ShardInstalled, Update
 from ds101.labs.lab08.members import SERVERS, Assign, Setting
 from ds101.trials import Trial
-from ds101.trials.fault_schedule import TEARS, FaultSchedule, draw_faults, kill_all_during
+from ds101.trials.fault_schedule import TEARS, FaultSchedule, draw_faults, kill_all_during, planned
 from ds101.world.faults import ANY
 
 HOP = 0.001  # seconds that every message takes
@@ -30,22 +30,28 @@ def torn_changes() -> Iterator[Trial]:
 
 
 def torn_moves(setting: Setting) -> Iterator[Trial]:
-    """Somebody pays, and the shard moves. Servers die at one of these steps; then the payment comes again."""
+    """Somebody pays, and the shard moves. Servers die at one of these steps; then the payment comes again.
+
+    The old owner starts again without news from the controller, and is asked: it has only its storage to go by.
+    """
     generator, retry = WorkloadGenerator(Random(0), setting, transfers=False), setting.retry
     for effects in TEARS:
-        deaths, workload = [], {}
+        faults, workload = [], {}
         for shard, step in enumerate((Update, Configuration, InstallShard, ShardInstalled)):
             begin, (one, other) = (2.25 + 12 * shard) * retry, generator.accounts[shard]
-            deaths.append(kill_all_during(step.__name__, effects, begin, begin + 3 * retry))
+            faults.append(kill_all_during(step.__name__, effects, begin, begin + 3 * retry))
+            faults.append(planned("partition", [FIRST], [CONTROLLER], begin=begin + 2 * retry, end=begin + 4 * retry))
             payment = Update(f"ada{shard}", 1, {one: -10, other: 10})
+            second = Update(f"eve{shard}", 1, {one: -1})
             look = Update(f"bob{shard}", 1, {one: 0, other: 0})
             workload[payment.client] = [
                 *generator.to_all_servers(payment, retry / 4, begin),
                 *generator.to_all_servers(payment, retry / 4, 8 * retry),
             ]
+            workload[second.client] = [Call(FIRST, second, retry / 4, begin + 3.5 * retry)]
             workload[look.client] = [*generator.to_all_servers(look, retry / 4, begin + 10 * retry)]
             workload[f"{OPERATOR}{shard}"] = [Call(CONTROLLER, Assign(shard, SERVERS[1]), 0.1, begin + retry / 4)]
-        yield _audited(generator, workload, draw_faults(Random(0), SERVERS, generator.seconds, deaths))
+        yield _audited(generator, workload, draw_faults(Random(0), SERVERS, generator.seconds, faults))
 
 
 def torn_transfers(setting: Setting) -> Iterator[Trial]:
