@@ -87,6 +87,13 @@ def test_faults_of_links_and_clocks_are_told():
     ]
 
 
+@pytest.mark.parametrize(("fault", "told"), [("partition", True), ("crashpoint", False), ("drop", False)])
+def test_only_a_partition_is_said_to_heal(fault, told):
+    run = Run("n1", "n2")
+    run.event("heal", "", body={"fault": f"{fault}1"}, detail=fault)
+    assert ("partition healed" in as_text(run.trace())) == told
+
+
 def test_a_call_that_never_left_is_told():
     run = Run("n1", "ada")
     asked = run.invoke("ada.1", "Greet")

@@ -12,6 +12,7 @@ CONSEQUENCES = ("send", "change", "log", "print", "error", "set", "cancel")
 OUTCOMES = ("ok", "fail", "info")
 OF_THE_WORLD = ("partition", "heal", "link")  # these concern several lanes
 SILENT = ("set", "cancel")
+UNANNOUNCED = ("crashpoint", "drop")  # faults that show only in what they do: neither beginning nor end is a step
 MESSAGES = ("send", "deliver", "drop")
 NOWHERE = -1
 
@@ -68,6 +69,8 @@ class _Builder:
         self._flights_of: dict[str, list[MessagePath]] = {}  # by the id of the send
 
     def take(self, event: Event) -> None:
+        if event.kind == "heal" and event.detail in UNANNOUNCED:
+            return
         for address in (event.src, event.dst):
             if "." in address:
                 self.clients.add(base_name(address))
