@@ -85,7 +85,8 @@ def takes_entries(run: Run) -> CheckResult:
     "lab13",
     points=3,
     title="snapshots change nothing",
-    hint="Besides its values: what does a store need to go on from a snapshot as if it had carried out every request?",
+    hint="Besides its values: what does a store need to go on from a snapshot as if it had carried out every request? "
+    "And what is in storage if it dies between two assignments?",
     needs=NEEDS,
     worlds=(TORN_SNAPSHOTS, *COMPACT_STORES),
 )
