@@ -141,6 +141,12 @@ def test_an_audit_that_began_too_early_accuses_nobody(early: int, answered: int,
     assert transfers_end.check(moved(*audits)).verdict is verdict
 
 
+@pytest.mark.parametrize(("reply", "verdict"), [(Refused(), Verdict.INCONCLUSIVE), (NotMine(), BROKEN), (None, BROKEN)])
+def test_an_audit_may_wait_while_others_are_served(reply: Any, verdict: Verdict) -> None:
+    audits = [operation(AUDITOR, 1, f"n{place % 4 + 1}", 4.0 + 0.2 * place, None, a0=0) for place in range(4 * ROUNDS)]
+    assert transfers_end.check(moved(*audits, operation("bob", 1, "n1", 7.0, reply, a0=-500))).verdict is verdict
+
+
 def test_who_keeps_a_shard_must_go_on_serving_it() -> None:
     made, shard, after = TraceBuilder((CONTROLLER, "n1", "n2")), Small.shard_of("a0"), Balances({"a0": 100})
     for number, at in ((1, 0.1), (2, 3.0)):  # a0's shard goes to n2, and later another one to n3

@@ -48,7 +48,6 @@ EQUIVALENT = {  # by solution
         "Controller.apply: `len((largest := max(self.shards.values(), key=len))) >= len(self.shards[server])...` for "
         "`len((largest := max(self.shards.values(), key=len))) > len(self.shards[server]) ...`": "That is fair, too.",
         "Controller.note: `self.storage['past'] = self.past` one step later": ORDER,
-        "ShardServer.start: `self.id != FIRST` for `self.id == FIRST`": "The others give them to the first at once.",
         "ShardServer.start: `1` for `0` (2)": NOTHING_NEW,
         "ShardServer.compare: without `if configuration.number < self.number: ...`": OLD_NEWS,
         "ShardServer.compare: without `return`": OLD_NEWS,

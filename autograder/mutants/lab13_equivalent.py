@@ -76,8 +76,6 @@ EQUIVALENT = {  # by solution
         "Everything.obey: `news.prev_log_index > self.base` for `news.prev_log_index >= self.base`": SNAPSHOT_IS_SAFE,
         "Everything.obey: `AppendReply(self.term, type(False)(), self.end)` for "
         "`AppendReply(self.term, False, self.end)`": NOTHING,
-        "Everything.obey: `AppendReply(self.term, False, type(self.end)())` for "
-        "`AppendReply(self.term, False, self.end)`": FURTHER,
         "Everything.obey: `index >= self.base` for `index > self.base`": SNAPSHOT_IS_SAFE,
         "Everything.learn: `not self.enter(reply.term)` for `not self.enter(reply.term) or not self.leads_in`": ROLES,
         "Everything.learn: `2` for `1`": FURTHER,

@@ -5,11 +5,12 @@ from __future__ import annotations
 from ds101.checks.answer import CheckResult, broken, holds, inconclusive
 from ds101.labs.lab08.accounts import one_after_the_other
 from ds101.labs.lab08.clients import AUDITOR, ROUNDS
-from ds101.labs.lab08.given import Balances, Decided, Lock
+from ds101.labs.lab08.given import Balances, Decided, Lock, Update, is_answer
 from ds101.labs.lab08.members import SERVERS, settings_of
 from ds101.labs.lab08.runs import BANK_DAYS
 from ds101.labs.lab08.serving import settled_at
 from ds101.labs.lab08.stories import about_accounts, without_routine
+from ds101.labs.numbered_requests import requests_in
 from ds101.labs.specification import property_of
 from ds101.trace import Event
 from ds101.trials import Run
@@ -79,6 +80,9 @@ def transfers_end(run: Run) -> CheckResult:
     looks, again = audits[: -len(SERVERS)], audits[-len(SERVERS) :]
     shown = Span(audits[0].began, run.ended_at)
     if not any(isinstance(one.reply, Balances) for one in looks):
+        others = (one for one in requests_in(run.history, Update, is_answer) if one.client != AUDITOR)
+        if any((one.ended or 0.0) > shown.begin for one in others):
+            return inconclusive("Other clients were still being served when all accounts were asked for.")
         return broken(f"Nobody answered who asked for all accounts in the end.{left_open(run)}", evidence=shown)
     silent = [one.node for one in again if one.reply is None and one.node not in run.down]
     if len(silent) > 1:  # one of them may wait for a lock
