@@ -75,6 +75,11 @@ def dead_after_the_first(back: Seconds) -> FaultSchedule:
     return day_of(back, planned("crash after", SERVER, "Reply", end=back))
 
 
+def lost_requests() -> FaultSchedule:
+    """No request of the second ride arrives, and every Cancel does: whenever a client gives up, it can say Failed."""
+    return day_of(1.5, planned("drop", "Request", "*", SERVER, 1_000, begin=0.3, end=1.5))
+
+
 def late_messages(clients: Names, begin: Seconds) -> FaultSchedule:
     """What is under way at one moment comes later, and twice. By then it has been sent again, and answered."""
     end, effects = begin + 0.02, said_twice(0.8)

@@ -8,7 +8,15 @@ from typing import Any
 
 from ds101.explorer import View
 from ds101.history import Call
-from ds101.labs.lab02.faults import LATEST, bad_day, chosen_days, dead_after_the_first, late_messages, long_cuts
+from ds101.labs.lab02.faults import (
+    LATEST,
+    bad_day,
+    chosen_days,
+    dead_after_the_first,
+    late_messages,
+    long_cuts,
+    lost_requests,
+)
 from ds101.labs.lab02.given import Cancel, Charge, Read, Request
 from ds101.labs.lab02.growth import OwnClient
 from ds101.labs.lab02.readers import hearing_once
@@ -65,6 +73,7 @@ def days(random: Random, size: int) -> Iterator[Trial]:
     for _ in range(40 * size):
         rides = any_rides(random, READERS, 3, DEADLINES)
         yield ride_day(bad_day(random, 3.0, READERS), random, rides, late=LATEST)
+    yield ride_day(lost_requests(), random, FIRST_RIDES)
 
 
 def busy_days(random: Random, size: int) -> Iterator[Trial]:
