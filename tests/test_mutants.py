@@ -4,11 +4,11 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
-from autograder.mutants import REFERENCE, Mutant, labs, mutants_of, right_solutions
+from autograder.mutants import REFERENCE, Mutant, designs, equivalent_changes, labs, mutants_of, right_solutions
 from autograder.mutants.agreement import compare, disagreements, is_simulated
 from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.judged import Judged, Task, judged_apart
-from autograder.mutants.score import LEAST, scores, stale
+from autograder.mutants.score import LEAST, scores, stale, uncaught
 from ds101.labs.specification import Effort, find_lab
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(7200)]
@@ -114,6 +114,15 @@ def test_mistakes_made_by_rule_are_caught(lab: str, count: Callable[[int, int], 
 @pytest.mark.parametrize("lab", labs())
 def test_every_change_that_is_listed_as_no_mistake_is_still_made(lab: str) -> None:
     assert not stale(lab)
+
+
+@pytest.mark.parametrize("lab", labs())
+def test_changes_that_are_listed_as_no_mistakes_get_full_marks(lab: str, count: Callable[[int, int], int]) -> None:
+    if not count(0, 1):
+        pytest.skip("takes long: in make soak")
+    for solution in designs(lab):
+        changes = list(equivalent_changes(lab, solution))
+        assert uncaught(lab, solution, changes) == changes, solution
 
 
 def test_an_edit_that_no_longer_fits_the_solution_says_so() -> None:
