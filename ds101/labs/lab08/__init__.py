@@ -9,6 +9,7 @@ messages, and may be cut. A client may give up in the middle of a request. Nobod
 - members.py       which nodes run: the student's controller, or the student's servers with a controller of ours
 - clients.py       who asks what
 - runs.py          in which worlds, with which faults
+- torn_writes.py   days with a crash between two storage assignments
 - accounts.py      accounts as if they were all in one place
 - stories.py       what is shown of a failing run
 - owners.py        who had which shard when, as the controller said
