@@ -135,7 +135,7 @@ class ShardServer(Member):
             mine = {one: has for one, has in after.items() if done and self.shard_of(one) == shard}
             record["accounts"] = {**record["accounts"], **mine}
             record["told"] = {**record["told"], f"{update.client} {update.number}": [done, after]}
-            record.pop("lock", None)  # a Bank unlocks in the same assignment: it can die between two
+            record.pop("lock", None)  # in the same assignment, or a crash could leave it unlocked and unwritten
             self.storage[str(shard)] = record
         return list(record["told"][f"{update.client} {update.number}"])
 

@@ -27,7 +27,7 @@ from ds101.world import ActiveFault, World
 
 Seconds = float
 OUTAGE = 0.05  # seconds that a killed node is down in a rolling restart
-TEARS = (1, 2, 3)  # after so many effects of a handler, a crash tears what it stores in several steps
+EFFECTS_BEFORE_CRASH = (1, 2, 3)  # to find a torn write, crash a handler after this many assignments and sends
 TAKES_DOWN = ("crash", "pause", *POINTS)  # the verbs that do so to a node
 ENDS = {
     **dict.fromkeys(("crash", *POINTS), "restart"),
@@ -138,16 +138,6 @@ def kill_at(*types: str) -> FaultKind:
         point = (random.choice(types), *(effects if verb == "crash during" else ()))
         node = random.choice(nodes)
         return lasting(*span(random, seconds), verb, node, *point)
-
-    return kill_there
-
-
-def kill_all_during(event: str, effects: int, begin: Seconds, end: Seconds) -> FaultKind:
-    """Whoever handles an event of this type in that time dies after so many effects, and starts again at its end."""
-
-    def kill_there(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-        for number, node in enumerate(nodes, start=1):
-            yield from lasting(begin, end, "crash during", node, event, effects, number=number)
 
     return kill_there
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import count, cycle
 from random import Random
 from typing import Any
@@ -77,6 +77,12 @@ class WorkloadGenerator:
         for place, server in enumerate(SERVERS):
             yield Call(server, update, patience, 0.0 if place else after)
 
+    def repeat_to_all(self, update: Update, patience: Seconds, after: Seconds) -> Iterator[Call]:
+        """Like `to_all_servers`, but the request keeps its number even after one of them has answered."""
+        first, *others = self.to_all_servers(update, patience, after)
+        yield first
+        yield from (replace(call, request=replace(update, number=AGAIN)) for call in others)
+
     def guests(self) -> Iterator[tuple[str, tuple[Call, ...]]]:
         """Each asks every server once for a transfer among many shards, and gives up, whatever comes of it."""
         amounts = {name: 1 if place else 1 - len(self.everybody) for place, name in enumerate(self.everybody)}
@@ -109,9 +115,7 @@ class WorkloadGenerator:
             wanted = self.amounts()
             for number in (NEXT, AGAIN):
                 after = 5 * self.setting.retry
-                for server in SERVERS:
-                    yield Call(server, Update("old", number, wanted), 2 * self.setting.retry, after)
-                    after, number = 0.0, AGAIN
+                yield from self.repeat_to_all(Update("old", number, wanted), 2 * self.setting.retry, after)
 
     def operator(self, moves: int) -> Iterator[Call]:
         """Assigns shards to other servers; half of them are soon back, or with another one again."""
@@ -137,9 +141,9 @@ class WorkloadGenerator:
         looks = [self.everybody] * ROUNDS if self.transfers else [names[:1] for names in self.accounts]
         for place, names in enumerate(looks, start=1):
             number = AGAIN if place == ROUNDS and self.transfers else NEXT
-            for server in SERVERS:
-                yield Call(server, Update(AUDITOR, number, dict.fromkeys(names, 0)), 4 * self.setting.retry, after)
-                after, number = 0.0, AGAIN
+            look = Update(AUDITOR, number, dict.fromkeys(names, 0))
+            yield from self.repeat_to_all(look, 4 * self.setting.retry, after)
+            after = 0.0
 
     def day(self, faults: Iterable[FaultKind] | FaultSchedule, orders: Iterable[Call], calls: int) -> Trial:
         """All of them, and these faults."""

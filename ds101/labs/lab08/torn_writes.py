@@ -11,20 +11,21 @@ from ds101.labs.lab08.clients import AUDITOR, OPERATOR, WorkloadGenerator
 from ds101.labs.lab08.given import CONTROLLER, FIRST, Configuration, InstallShard, Join, Leave, ShardInstalled, Update
 from ds101.labs.lab08.members import SERVERS, Assign, Setting
 from ds101.trials import Trial
-from ds101.trials.fault_schedule import TEARS, FaultSchedule, draw_faults, kill_all_during, planned
+from ds101.trials.fault_schedule import EFFECTS_BEFORE_CRASH, FaultKind, draw_faults, planned
 from ds101.world.faults import ANY
 
 HOP = 0.001  # seconds that every message takes
-HOPS = 9  # messages of a transfer, one after the other, that are tried
+HOPS = 9  # a crash is tried at each of a transfer's first so many hops
 
 
 def torn_changes() -> Iterator[Trial]:
     """The controller dies at each change, and is told again."""
-    for effects in TEARS:
+    for effects in EFFECTS_BEFORE_CRASH:
         deaths, workload = [], {}
         for turn, request in enumerate((Join("n2"), Join("n3"), Leave("n1"), Join("n4"))):
             begin = 0.2 * turn
-            deaths.append(kill_all_during(type(request).__name__, effects, begin, begin + 0.03))
+            event = type(request).__name__
+            deaths.append(planned("crash during", CONTROLLER, event, effects, begin=begin, end=begin + 0.03))
             workload[f"{OPERATOR}{turn}"] = [Call(CONTROLLER, request, 0.02, after) for after in (begin + 0.01, 0.05)]
         yield Trial(None, effects, 0.8, workload, draw_faults(Random(0), [CONTROLLER], 0.8, deaths))
 
@@ -35,11 +36,12 @@ def torn_moves(setting: Setting) -> Iterator[Trial]:
     The old owner starts again without news from the controller, and is asked: it has only its storage to go by.
     """
     generator, retry = WorkloadGenerator(Random(0), setting, transfers=False), setting.retry
-    for effects in TEARS:
+    for effects in EFFECTS_BEFORE_CRASH:
         faults, workload = [], {}
         for shard, step in enumerate((Update, Configuration, InstallShard, ShardInstalled)):
             begin, (one, other) = (2.25 + 12 * shard) * retry, generator.accounts[shard]
-            faults.append(kill_all_during(step.__name__, effects, begin, begin + 3 * retry))
+            back = begin + 3 * retry
+            faults += [planned("crash during", node, step.__name__, effects, begin=begin, end=back) for node in SERVERS]
             faults.append(planned("partition", [FIRST], [CONTROLLER], begin=begin + 2 * retry, end=begin + 4 * retry))
             payment = Update(f"ada{shard}", 1, {one: -10, other: 10})
             second = Update(f"eve{shard}", 1, {one: -1})
@@ -51,18 +53,19 @@ def torn_moves(setting: Setting) -> Iterator[Trial]:
             workload[second.client] = [Call(FIRST, second, retry / 4, begin + 3.5 * retry)]
             workload[look.client] = [*generator.to_all_servers(look, retry / 4, begin + 10 * retry)]
             workload[f"{OPERATOR}{shard}"] = [Call(CONTROLLER, Assign(shard, SERVERS[1]), 0.1, begin + retry / 4)]
-        yield _audited(generator, workload, draw_faults(Random(0), SERVERS, generator.seconds, faults))
+        yield _audited(generator, workload, faults)
 
 
 def torn_transfers(setting: Setting) -> Iterator[Trial]:
-    """Servers die one message later in each transfer, whatever its type. Somebody reads; then it comes again."""
+    """Each transfer crashes one message later than the last. Somebody reads all accounts, and it is retried."""
     generator, retry = WorkloadGenerator(Random(0), setting, transfers=True), setting.retry
     one, other, *_ = generator.everybody
-    for victims, effects in (*product([SERVERS], TEARS), (SERVERS[:1], 1), (SERVERS[1:], 1)):
+    for victims, effects in (*product([SERVERS], EFFECTS_BEFORE_CRASH), (SERVERS[:1], 1), (SERVERS[1:], 1)):
         deaths, workload = [], {OPERATOR: [Call(CONTROLLER, Assign(1, SERVERS[1]), 0.1)]}
         for hop in range(HOPS):
             begin = (4.25 + 5 * hop) * retry  # between two ticks of the servers' timers
-            deaths.append(kill_all_during(ANY, effects, begin + (hop + 0.5) * HOP, begin + retry / 5))
+            armed, back = begin + (hop + 0.5) * HOP, begin + retry / 5
+            deaths += [planned("crash during", node, ANY, effects, begin=armed, end=back) for node in victims]
             transfer = Update(f"ada{hop}", 1, {one: -10, other: 10})
             look = Update(f"bob{hop}", 1, dict.fromkeys(generator.everybody, 0))
             workload[transfer.client] = [
@@ -70,8 +73,9 @@ def torn_transfers(setting: Setting) -> Iterator[Trial]:
                 *generator.to_all_servers(transfer, retry, 3 * retry),
             ]
             workload[look.client] = [*generator.to_all_servers(look, 3 * retry, begin + retry / 3)]
-        yield _audited(generator, workload, draw_faults(Random(0), victims, generator.seconds, deaths))
+        yield _audited(generator, workload, deaths)
 
 
-def _audited(generator: WorkloadGenerator, workload: dict[str, list[Call]], day: FaultSchedule) -> Trial:
+def _audited(generator: WorkloadGenerator, workload: dict[str, list[Call]], faults: list[FaultKind]) -> Trial:
+    day = draw_faults(Random(0), SERVERS, generator.seconds, faults)
     return Trial(None, 0, generator.seconds, {**workload, AUDITOR: [*generator.auditor()]}, day, (HOP, HOP))

@@ -65,7 +65,7 @@ def tiny_store(parts: Parts) -> type[Node]:
     return judged(parts["CompactStore"], entries=1)
 
 
-def two_that_stand(parts: Parts) -> dict[str, type[Node]]:
+def two_candidates(parts: Parts) -> dict[str, type[Node]]:
     """Three with short logs. n3 never stands, so whichever of the others runs will lead."""
     chosen = compact_store(parts)
     return {"n1": chosen, "n2": chosen, "n3": with_settings(chosen, ELECTION_TIMEOUT=NEVER)}

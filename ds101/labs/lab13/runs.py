@@ -282,7 +282,7 @@ REAL = ProcessStage("five processes", members.store, real_days, slack=FAST.elect
 COMPACT_DAYS = SimulationStage("bad days, short logs", members.compact_store, compact_days)
 TINY_DAYS = SimulationStage("bad days, tiny logs", members.tiny_store, tiny_days)
 OVERLAPS = SimulationStage("a follower with a short log", members.compact_follower, overlaps)
-TORN_SNAPSHOTS = SimulationStage("crashes inside snapshots", members.two_that_stand, lambda *_: torn_snapshots())
+TORN_SNAPSHOTS = SimulationStage("crashes inside snapshots", members.two_candidates, lambda *_: torn_snapshots())
 COMPACT_REAL = ProcessStage("five processes, short logs", members.compact_store, real_days, slack=FAST.election[0] / 10)
 GROWTH = SimulationStage("two thousand requests", members.measured_store, many_requests)
 

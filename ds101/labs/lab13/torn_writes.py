@@ -10,12 +10,12 @@ from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, InstallSnapshot, Request
 from ds101.labs.numbered_requests import NEXT
 from ds101.trials import Trial
-from ds101.trials.fault_schedule import TEARS, draw_faults, planned
+from ds101.trials.fault_schedule import EFFECTS_BEFORE_CRASH, draw_faults, planned
 
 
 def torn_votes() -> Iterator[Trial]:
     """n1 votes, and dies as it enters the next term. Then other candidates of both terms ask."""
-    for effects in TEARS:
+    for effects in EFFECTS_BEFORE_CRASH:
         for news in (RequestVote(2, 0, 0), AppendEntries(2, 0, 0, 0, [])):
             asked = (RequestVote(1, 0, 0), news, RequestVote(1, 0, 0), RequestVote(2, 0, 0))
             death = planned("crash during", "n1", type(news).__name__, effects, begin=0.15, end=0.25)
@@ -30,7 +30,7 @@ def torn_snapshots() -> Iterator[Trial]:
         "ada": [Call("n1", Request("ada", NEXT, key, key), 0.05, after=0.05) for key in keys],
         "bob": [Call("n2", Request("bob", NEXT, key), 0.1, after=3.2 if key == keys[0] else 0.0) for key in keys],
     }
-    for effects in TEARS:
+    for effects in EFFECTS_BEFORE_CRASH:
         faults = (
             planned("crash", "n2", end=1.8),
             planned("crash during", "n1", AppendReply.__name__, effects, begin=0.4, end=0.8),
