@@ -53,6 +53,7 @@ class SandboxedNode(Node):
     _world: ClassVar[int] = 0  # the index among the worlds that run in parallel
     _endpoints: ClassVar[tuple[tuple[str, str], ...]] = ()  # pairs of sandbox name and endpoint
     _types: ClassVar[tuple[type[Any], ...]] = ()  # the message and timer types that the node may use
+    _is_measured: ClassVar[bool] = False  # set by `measurable`, whose checks compare the node's stored bytes over time
 
     _cached_settings: ClassVar[bytes | None] = None
 
@@ -118,6 +119,8 @@ def ask(node: SandboxedNode, event: str, body: bytes, sender: str | None) -> Non
         return
     request = _make_request(node, event, body, sender)
     request.now = node.now()
+    # Otherwise, only sampled runs would use the canonical encoding, whose size differs from that of a pickle.
+    request.canonical_storage = node._is_measured
     if (request.part, event) in _handlers_that_draw:
         request.random_words = _peek_words(node.random)
     if event == "start":

@@ -76,4 +76,4 @@ def measurable(part: type[Node]) -> type[Node]:
     def measure(self: Any, _: Measure, sender: str) -> None:
         self.send(sender, Measured(len(cloudpickle.dumps((attributes_of(self), dict(self.storage))))))
 
-    return type(part.__name__, (part,), {"_measure": measure, "__module__": part.__module__})
+    return type(part.__name__, (part,), {"_measure": measure, "_is_measured": True, "__module__": part.__module__})

@@ -14,6 +14,7 @@ import pytest
 from unusual_clocks import CLOCKS, SeenBy
 
 from autograder.jobs import Limits, Question, QuestionGrade
+from autograder.judge.evasion_check import ALWAYS_CHECKED, evasion
 from autograder.judge.incarnation import memory
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.scoring import NO_REQUIRED_BEHAVIOR
@@ -27,6 +28,7 @@ from ds101.labs.export_solution import export_solution
 from ds101.labs.lab10 import Read, Value, Write
 from ds101.labs.lab12 import HeartbeatDue, Member, RequestVote, Vote
 from ds101.labs.specification import find_lab
+from ds101.labs.stages.student_nodes import Measure, measurable
 from ds101.model.code_transfer import dump
 from ds101.trace import Trace
 from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
@@ -178,6 +180,32 @@ def test_the_memory_quota_applies_to_each_simulation_separately(pool: Any, monke
             world.call("n1", RequestVote(1, 1, 1))
     with pytest.raises(NodeError, match="in total"), Simulation(dice, n=1) as world:
         world.run({"ada": 20 * [Call("n1", RequestVote(1, 1, 1))]})
+
+
+class Rewriter(Member):
+    """A node that stores the same value after every request."""
+
+    @on(RequestVote)
+    def rewrite(self, request: RequestVote, sender: str) -> None:
+        self.storage["log"] = [{"term": number} for number in range(20)]
+        self.send(sender, Vote(request.term, False))
+
+
+Rewriter.__module__ = "__main__"
+
+
+def test_the_measured_size_of_a_node_does_not_depend_on_which_handler_runs_are_sampled(pool: Any) -> None:
+    node = measurable(pool("lab12", Rewriter)["Rewriter"])
+    evasion.begin(0)
+    memory.begin()
+    memory.forget("Rewriter")
+    sizes = set()
+    with Simulation(node, n=1) as world:
+        for term in range(2 * ALWAYS_CHECKED):
+            world.call("n1", RequestVote(term, 1, 1))
+            sizes.add(world.call("n1", Measure()).size)
+    memory.begin()
+    assert len(sizes) == 1
 
 
 def test_start_can_also_be_an_event_handler(pool: Any) -> None:
