@@ -207,7 +207,8 @@ check("lab03", FixedDetector, seed=seed, size=size)
 #   bound on the silences.
 # - *Bounded detection time.* Suspect a peer when its silence reaches `TIMEOUT` plus three times *that peer's* longest
 #   earlier silence, or sooner. You may again be two rounds late. The longest earlier silence is zero until the peer's
-#   first heartbeat arrives, and it is zero again after your own restart, as is *k*.
+#   first heartbeat arrives. That heartbeat ends the first silence, which began at your own start and not at time zero.
+#   After your own restart, both the longest earlier silence and *k* are zero again.
 #
 # Doubling a peer's timeout once for each false suspicion satisfies both rules.
 
@@ -278,7 +279,9 @@ check("lab03", AdaptiveDetector, seed=seed, size=size)
 #    `Ack` arrives, but nothing else changes a verdict.
 #
 # The checks follow these steps in every probe, and allow each timer to be off by a twentieth of a round. A node answers,
-# helps and forwards in the handler that receives the message, whatever its verdicts are.
+# helps and forwards in the handler that receives the message, whatever its verdicts are. After a pause, an overdue
+# `AckTimeout` and an overdue `Round` may fire one right after the other. The probe then fails before its helpers can
+# answer, which the checks accept.
 #
 # Pass `self.outgoing_news()` as the `news` of each `Ping` and `Ack` that you create, and keep the two calls of
 # `merge_news` in the starter code. They have no effect until Task 4. With *n* nodes, the checks are:

@@ -170,7 +170,8 @@ from ds101.labs.lab04 import (
 # not answered yet is in between, so an early request may be forwarded to it or, if no backend is healthy, fail at once.
 #
 # *Exactly one reply.* When a `Request` arrives, forward it to one backend at once, and set the timer
-# `Expire(id, attempt)` for `TIMEOUT` seconds. If no backend is healthy, reply with `Failed` at once instead. An attempt
+# `Expire(id, attempt)` for `TIMEOUT` seconds. If you treat no backend as healthy, reply with `Failed` at once instead.
+# That is required if all backends are dead, and it is an error if any backend is healthy. An attempt
 # is *outstanding* until the first of two things happens, even if its backend dies in the meantime:
 #
 # - Its `Result` arrives. Reply with a `Response` that has the same value, in that handler.
@@ -445,7 +446,8 @@ check("lab04", Retrying, seed=seed, size=size)
 # checks and replies still apply, and these two rules replace round-robin:
 #
 # - *Minimal disruption.* If a key goes to backend A while B is healthy, it must never go to B while A is healthy. A key
-#   therefore moves only when its backend fails or when another backend comes up and takes it over.
+#   therefore moves only when its backend fails or when another backend comes up and takes it over. As in Task 1, you
+#   may either use or skip a backend that is in between.
 # - *Balanced key distribution.* The check requests 300 keys while three of eight backends are up, starts a fourth, and
 #   requests them again. Both times, each of the *h* healthy backends must get between a third of 300 / *h* keys and
 #   twice 300 / *h*. Rendezvous hashing achieves this, and so does a ring with at least 100 points per backend.

@@ -466,8 +466,8 @@ kill_primaries(RecoveringReplica, ["Ada", "Bob", "Eve", "Joe"])
 #     print(call.reply, world.state("n1")["view"])
 # ```
 #
-# Bob should read "Ada", and n4 should be the primary of view 2. The gateway stops retrying after eight attempts, and
-# `call.reply` is `None` if the call times out. For `Replica`, add `"BACKUPS": "first"` to the dictionary so that no new
+# Bob should read "Ada", and n4 should be the primary of view 2. The gateway makes up to eight attempts, even if the
+# call has timed out in the meantime, and `call.reply` is `None` after a timeout. For `Replica`, add `"BACKUPS": "first"` to the dictionary so that no new
 # backup joins. For `Store`, add `"BACKUPS": "never"` and leave out the crash.
 
 # %% [markdown]

@@ -1,6 +1,6 @@
 """The version of each lab's checks. It increases when a release can give the same solution a lower score.
 
-Every lab starts at version 1, which covers all releases up to 0.5.0. Version 2 begins with release 0.6.0.
+Every lab starts at version 1, which covers all releases up to 0.5.0. `docs/instructors/setup.md` lists the later ones.
 
 >>> checks_version("lab01"), checks_version("lab01-framing"), checks_version("lab99-our-own")
 (2, 2, 1)
@@ -10,6 +10,7 @@ FIRST_VERSION = 1
 VERSIONS = {
     "lab01": 2,
     "lab02": 2,
+    "lab03": 2,
     "lab05": 2,
     "lab06": 2,
     "lab07": 2,

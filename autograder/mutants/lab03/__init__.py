@@ -65,6 +65,15 @@ MUTANTS = [
         EVENTUAL,
     ),
     mutant(
+        "time zero: after a restart, a peer's first silence is measured from time zero",
+        {
+            "self.timeouts = dict": "self.heard = {}\n        self.timeouts = dict",
+            DOUBLE: "self.timeouts[peer] = 2 * (self.now() - self.heard.get(peer, 0))",
+            "super().hear(heartbeat, peer)": "self.heard[peer] = self.now()\n        super().hear(heartbeat, peer)",
+        },
+        DETECTION_TIME,
+    ),
+    mutant(
         "one-hour limit: the timeout stops growing at 3,600 seconds",
         {DOUBLE: "self.timeouts[peer] = min(2 * self.timeouts[peer], 3600)"},
         EVENTUAL,

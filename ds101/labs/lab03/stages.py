@@ -51,6 +51,7 @@ ADAPTIVE = (
     _simulated("AdaptiveDetector", systems.growing_silences, 3, "long silences"),
     _simulated("AdaptiveDetector", partial(systems.long_calm, rounds=1100), 1, "long run"),
     _simulated("AdaptiveDetector", systems.many_heartbeats, 1, "large cluster"),
+    _simulated("AdaptiveDetector", systems.late_restart, 1, "late restart"),
 )
 PROBER = (_simulated("Prober", systems.probes, 40), *_probing("Prober", 1, 1100))
 SWIM = (_simulated("Swim", systems.gossiping_probes, 30), *_probing("Swim", 2, 300))

@@ -105,6 +105,15 @@ def long_calm(random: Random, rounds: int) -> System:
     return replace(system, faults=(), fixed_faults=[*cut, crash])
 
 
+def late_restart(random: Random) -> System:
+    """A node restarts during a partition, long after time zero. Its peer crashes soon after the partition heals."""
+    system = _system(random, 2, 60)
+    unit, (watcher, peer) = system.unit, random.sample(system.names, 2)
+    cut = begin_and_end(100 * unit, 114 * unit, "partition", [watcher], [peer])
+    restart = begin_and_end(101 * unit, 102 * unit, "crash", watcher, number=2)
+    return replace(system, faults=(), fixed_faults=[*cut, *restart, FaultEvent(120 * unit, "crash", (peer,), 3)])
+
+
 def growing_silences(random: Random) -> System:
     """Silences that grow to days. Both nodes are paused for most of each one, which takes no time to simulate.
 
