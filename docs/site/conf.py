@@ -20,6 +20,7 @@ myst_heading_anchors = 3
 # Citations link to raw HTML anchors, which MyST cannot see. tests/project/test_site.py checks them in the built pages.
 nitpick_ignore_regex = [("myst", r"source-\w+")]
 
+templates_path = ["templates"]
 html_theme = "furo"
 html_title = "ds101"
 html_static_path = ["static"]
