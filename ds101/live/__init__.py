@@ -6,7 +6,8 @@ If scripts are blocked, a static diagram is shown instead.
 - trace_columns.py  a compact, columnar form of a trace that is saved with the notebook
 - player.py         `Player`, which `trace.play()` returns
 - live.py           `Live`, which `world.live()` returns
-- link.py           the channel between a page and its kernel
+- link.py           the channel between a page and its kernel, with a replaceable transport
+- widget_link.py    the default transport, an invisible Jupyter widget
 - source.py         the interface that simulations and clusters provide to `Live`
 - script.py         the user's actions, recorded as a Python script
 - animated_svg.py   a self-contained animation, for `trace.svg(animated=True)`

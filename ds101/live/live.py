@@ -30,6 +30,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ds101.errors import Ds101Error, Mistake
+from ds101.live.link import Link, connect
 from ds101.live.player import Player
 from ds101.live.script import Script, first_line
 from ds101.live.source import Source
@@ -45,7 +46,7 @@ class Live:
         self._source, self._fields, self._slow = source, fields, slow
         self.script = Script(first_line(source.factory), source.start_time)
         self._tape = TapeWriter(source.world.nodes, fields)
-        self._link: Any = None
+        self._link: Link | None = None
 
     def handle_request(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Execute a request from the page.
@@ -117,14 +118,11 @@ class Live:
         """Return the ID of the link to the page. Without anywidget the ID is empty, and the view can only replay."""
         if self._link is None:
             try:
-                from ds101.live.link import connect
+                self._link = connect(self.handle_request, str(self.script))
             except ImportError:
                 return ""
-            self._link = connect(self.handle_request, str(self.script))
-        return str(self._link.ident)
+        return self._link.ident
 
-    def _ipython_display_(self) -> None:
-        from IPython.display import display
-
+    def _repr_mimebundle_(self, **_: Any) -> dict[str, str]:
         html = Player(self._source.preview(), self._fields, self._slow).html(live=self._connect())
-        display({"text/html": html, "text/plain": repr(self)}, raw=True)  # type: ignore[no-untyped-call]
+        return {"text/html": html, "text/plain": repr(self)}

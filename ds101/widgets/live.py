@@ -13,6 +13,7 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
+from ds101.live.link import Link, connect, has_transport
 from ds101.live.player import module, without_comments
 
 # This notice appears if the user clicks when no kernel is listening.
@@ -22,7 +23,7 @@ NO_KERNEL_NOTICE = (
 Callback = Callable[..., object]  # It is called with the arguments from `data-say`.
 
 
-def mime_bundle(text: str, static: str, form: str, link: Any) -> dict[str, str]:
+def mime_bundle(text: str, static: str, form: str, link: Link | None) -> dict[str, str]:
     """Bundle a widget's plain text, static HTML and interactive form. `link` is the result of `listen`."""
     name = link.ident if link is not None else ""
     host = f'<div class="ds101-widget" data-lm-suppress-shortcuts="true" data-live="{name}"'
@@ -45,19 +46,20 @@ def send_on_click(*arguments: object) -> str:
     return f'data-say="{escape(json.dumps(arguments))}"'
 
 
-def listen(callback: Callback, form: str) -> Any:
-    """Return a link that passes the user's actions to `callback`, or None without a kernel or without anywidget."""
+def listen(callback: Callback, form: str) -> Link | None:
+    """Return a link that passes the user's actions to `callback`, or None if no page can connect to this process."""
     try:
-        from IPython import get_ipython
-
-        from ds101.live.link import connect
+        if not has_transport() and not _in_jupyter_kernel():
+            return None
+        return connect(lambda request: _dispatch(callback, request["say"]), form)
     except ImportError:
         return None
-    return (
-        None
-        if getattr(get_ipython(), "kernel", None) is None
-        else connect(lambda request: _dispatch(callback, request["say"]), form)
-    )
+
+
+def _in_jupyter_kernel() -> bool:
+    from IPython import get_ipython
+
+    return getattr(get_ipython(), "kernel", None) is not None
 
 
 def _dispatch(callback: Callback, arguments: Sequence[Any]) -> None:
