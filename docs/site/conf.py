@@ -5,7 +5,7 @@ from typing import Any
 
 project = "ds101"
 author = "the ds101 authors"
-extensions = ["myst_nb", "sphinx.ext.autodoc", "sphinx.ext.napoleon"]
+extensions = ["myst_nb", "sphinx.ext.autodoc", "sphinx.ext.napoleon", "front_page"]
 
 default_role = "code"  # Docstrings put code between single backticks, as Markdown does.
 autodoc_member_order = "bysource"
