@@ -25,6 +25,7 @@ Infrastructure and course material:
 - processes/, proxy/  running any function as a process, and a TCP proxy that injects faults
 - errors.py           the exceptions that ds101 raises
 - console.py          output that works in any terminal encoding
+- host.py, browser/   detecting a notebook or a browser, and running cells in a browser
 - units.py            type aliases such as `Seconds`
 - examples/           small protocols to experiment with
 - labs/, widgets/     the lab specifications, and the interactive notebook widgets

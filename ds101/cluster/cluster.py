@@ -27,6 +27,7 @@ from typing import TYPE_CHECKING
 
 from ds101.cluster.controller import ClusterController
 from ds101.errors import Mistake
+from ds101.host import IN_BROWSER, unavailable_in_browser
 from ds101.model.node import Node
 from ds101.processes.interrupts import uninterrupted
 from ds101.processes.launcher import MAX_PROCESSES
@@ -74,6 +75,8 @@ class Cluster(World):
         trace_limit: int = TRACE_LIMIT,
         watch: bool | Sequence[str] = False,
     ) -> None:
+        if IN_BROWSER:
+            raise unavailable_in_browser("Cluster", "real processes and sockets")
         classes = classes_by_name(nodes, n, MAX_PROCESSES, "cluster")
         _check_ports(first_port, len(classes))
         reserve_open_files(FILES_PER_NODE * len(classes))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import sys
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext
@@ -15,6 +16,7 @@ import psutil
 
 from ds101.errors import Mistake
 from ds101.explorer.progress import Progress
+from ds101.host import IN_BROWSER
 from ds101.processes.capacity import capacity
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, OutOfTime, handler_timeout
 
@@ -23,6 +25,7 @@ RUNS_PER_CHECK = 32  # Handler runs between two checks, since each run can alloc
 MEMORY_CHECK_INTERVAL = 8  # Reading the memory usage is slow, so only one check in this many does it.
 MAX_GROWTH_PER_CHECK = 32_000_000  # Bytes that the process may allocate between two memory checks.
 RESERVED_MEMORY = 200_000_000  # Bytes of the machine's memory that a search leaves for other programs.
+BROWSER_MEMORY = 1_000_000_000  # Bytes that Python may use in a browser, which ends a tab that grows too large.
 
 
 @dataclass
@@ -40,8 +43,8 @@ class Limits:
             value = getattr(self, name)
             if value is not None and (not isinstance(value, int | float) or value < 0):
                 raise Mistake(f"{name}={value!r} is invalid. Pass a non-negative number.")
-        self._process = psutil.Process()
-        self._began, self._initial_rss = monotonic(), self._process.memory_info().rss
+        self._process = None if IN_BROWSER else psutil.Process()
+        self._began, self._initial_rss = monotonic(), self._memory_usage()[0]
         self._checks = self._runs = 0
 
     @property
@@ -73,14 +76,24 @@ class Limits:
         self._runs = runs
         return self._memory_problem(seen)
 
+    def _memory_usage(self) -> tuple[int, int]:
+        """Return the resident and the virtual size of this process. In WebAssembly, both are the end of the heap."""
+        if self._process is None:
+            size = ctypes.c_size_t(ctypes.CDLL(None).sbrk(0)).value
+            return size, size
+        usage = self._process.memory_info()
+        return usage.rss, usage.vms
+
     def _memory_problem(self, seen: Mapping[Any, Any]) -> str:
-        usage, growth = self._process.memory_info(), _next_growth(seen)
-        needed = usage.rss + growth
+        (resident, virtual), growth = self._memory_usage(), _next_growth(seen)
+        needed = resident + growth
         if needed - self._initial_rss > self.memory:
             return f"the memory limit of {self.memory / 1e6:,.0f} MB was reached"
+        if IN_BROWSER:
+            return "the browser's memory is nearly full" if needed > BROWSER_MEMORY else ""
         if psutil.virtual_memory().available - growth < RESERVED_MEMORY or _allowed_memory() - needed < RESERVED_MEMORY:
             return "the machine's memory is nearly full"
-        if usage.vms + growth + MAX_GROWTH_PER_CHECK > _address_space():
+        if virtual + growth + MAX_GROWTH_PER_CHECK > _address_space():
             return "the memory limit set by ulimit -v was nearly reached"
         return ""
 

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import sys
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -15,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from ds101.checks.result import CheckResult
 from ds101.console import printable
+from ds101.host import IN_BROWSER, Display, notebook_display
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
 from ds101.labs.report import Report
 from ds101.labs.specification import DEFER, Effort, Lab, Parts, Property, find_lab
@@ -118,6 +118,11 @@ def show_report(lab: str, *solution: Any, only: str, effort: Effort) -> Report:
     return report
 
 
+def forget_failures() -> None:
+    """Forget the results of earlier checks, so that later reports do not refer to them."""
+    _broken.clear()
+
+
 def _broken_in_other_cells(report: Report) -> set[str]:
     return _broken.get(report.lab.name, set()) - {prop.title for prop in report.asked}
 
@@ -138,6 +143,8 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
     asked = _select(specification, parts, only, effort)
     for module in dict.fromkeys(prop.check.__module__ for prop in asked):
         preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
+    if IN_BROWSER:
+        effort = replace(effort, worlds=frozenset({"orders", "simulation"}))
     evaluator = specification.judging(parts, asked, effort)
     findings: dict[str, CheckResult] = {}
     first = ""
@@ -188,9 +195,8 @@ def _select(lab: Lab, parts: Parts, only: str, effort: Effort) -> tuple[Property
 @contextmanager
 def _display() -> Iterator[ShowReport]:
     """Provide a function that displays partial reports, suited to a notebook or a terminal."""
-    shell = sys.modules["IPython"].get_ipython() if "ipykernel" in sys.modules and "IPython" in sys.modules else None
-    if shell is not None:
-        yield _show_in_place()
+    if display := notebook_display():
+        yield _show_in_place(display)
         return
     from rich.console import Console
     from rich.progress import Progress
@@ -200,13 +206,11 @@ def _display() -> Iterator[ShowReport]:
         yield _show_progress(progress)
 
 
-def _show_in_place() -> ShowReport:
+def _show_in_place(display: Display) -> ShowReport:
     """Return a function that keeps one notebook output up to date.
 
     Once the report contains a diagram, only new results trigger an update, so that the user can study it undisturbed.
     """
-    from IPython.display import display
-
     handle: Any = None
     previous: Report | None = None
     shown_at = 0.0
@@ -214,7 +218,7 @@ def _show_in_place() -> ShowReport:
     def show(report: Report, current: Property | None) -> None:
         nonlocal handle, previous, shown_at
         if previous is None:
-            handle = display(report, display_id=True)  # type: ignore[no-untyped-call]
+            handle = display(report, display_id=True)
         elif not (current is None or report.findings != previous.findings or _is_due(report)):
             return
         else:

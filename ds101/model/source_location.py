@@ -17,7 +17,10 @@ SourceLocation = tuple[str, int, str]  # The file, line and function.
 
 _LIBRARY = Path(__file__).parents[1]
 _PROJECT = (str(_LIBRARY), str(_LIBRARY.with_name("autograder")))  # Only instructors have the autograder.
-_LIBRARIES = tuple(sorted({sysconfig.get_paths()[name] for name in ("stdlib", "platstdlib", "purelib", "platlib")}))
+_LIBRARIES = (
+    *sorted({sysconfig.get_paths()[name] for name in ("stdlib", "platstdlib", "purelib", "platlib")}),
+    str(Path(linecache.__file__).parent),  # Pyodide's standard library is a zip file that sysconfig does not list.
+)
 _INSTALLED = re.compile(r"[/\\](site|dist)-packages[/\\]")  # This also covers `pip install --user` and Debian.
 
 

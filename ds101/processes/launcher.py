@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ds101.errors import LaunchError, NodeError
+from ds101.host import IN_BROWSER, unavailable_in_browser
 from ds101.model.code_transfer import pickle_call
 from ds101.model.source_location import format_location
 from ds101.processes import output
@@ -50,6 +51,8 @@ def spawn(function: Callable[..., Any], *arguments: Any, name: str | None = None
         Mistake: The function or an argument uses something that cannot be pickled.
         LaunchError: The process could not be started.
     """
+    if IN_BROWSER:
+        raise unavailable_in_browser("spawn", "real processes")
     process = Process(name or function.__name__)
     start_all([(process, process.name, pickle_call(function, *arguments), None)])
     return process
@@ -93,7 +96,8 @@ def catch_up() -> None:
 
 def preload(module: str) -> None:
     """Import a module in the supervisor, so that processes that need it start quickly."""
-    Launcher.current().command("preload", module)
+    if not IN_BROWSER:
+        Launcher.current().command("preload", module)
 
 
 def release_disks(prefix: str) -> None:

@@ -8,6 +8,8 @@ from contextvars import ContextVar
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
+from ds101.host import IN_BROWSER, Display, notebook_display
+
 if TYPE_CHECKING:  # rich is imported on demand, because most processes never show progress.
     from rich.console import Console
 
@@ -75,12 +77,16 @@ class ProgressLine:
 
 def _line_on(console: Console | None, text: str) -> Line | None:
     """Create a line in a terminal or a notebook. Return None if the output goes to neither."""
+    if IN_BROWSER:  # rich is not installed there.
+        return _NotebookLine(display) if (display := notebook_display()) else None
     from rich.console import Console
     from rich.status import Status
 
     console = console or Console()
     if console.is_jupyter:
-        return _NotebookLine()
+        from IPython.display import display as ipython_display
+
+        return _NotebookLine(ipython_display)
     if not console.is_terminal:
         return None
     status = Status(text, console=console)
@@ -91,17 +97,21 @@ def _line_on(console: Console | None, text: str) -> Line | None:
 class _NotebookLine:
     """An updatable notebook output. The equivalent in rich is a widget, which some notebook viewers cannot show."""
 
-    def __init__(self) -> None:
-        from IPython.display import HTML, display
-
-        self._html: Callable[[str], Any] = HTML
-        self._handle: Any = display(HTML(""), display_id=True)  # type: ignore[no-untyped-call]
+    def __init__(self, display: Display) -> None:
+        self._handle = display(_Html(""), display_id=True)
 
     def update(self, text: str) -> None:
-        self._handle.update(self._html(f"<i>{text}</i>"))
+        self._handle.update(_Html(f"<i>{text}</i>"))
 
     def stop(self) -> None:
-        self._handle.update(self._html(""))
+        self._handle.update(_Html(""))
+
+
+class _Html(str):
+    """A string that a notebook shows as HTML."""
+
+    def _repr_html_(self) -> str:
+        return str(self)
 
 
 def track(items: Iterable[T], description: str, console: Any = None) -> Iterator[T]:

@@ -18,6 +18,8 @@ This works on any thread and any operating system, and it adds no overhead to ha
 exception only between two bytecode instructions. A loop inside a C function, such as `list(itertools.count())`, never
 reaches one and keeps other threads from running. Not even Ctrl-C can stop it, so the kernel has to be restarted. A
 blocking call such as `time.sleep(1_000)` is not interrupted either.
+
+A browser has no threads, so there a periodic signal takes the samples (see `ds101.browser`).
 """
 
 from __future__ import annotations
@@ -31,6 +33,7 @@ from time import monotonic
 from types import FrameType
 
 from ds101.errors import HandlerTimeout
+from ds101.host import IN_BROWSER
 from ds101.model.source_location import is_user_code
 from ds101.world.gc_pause import gc_paused
 
@@ -89,7 +92,8 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
 
     def __exit__(self, *_: object) -> None:
         watchdog.remove(self)
-        if self._has_raised:  # If the handler returned at that very moment, the exception must not hit later code.
+        # If the handler returned at that very moment, the exception must not hit later code.
+        if self._has_raised and not IN_BROWSER:
             _cancel_pending_exception(self.thread)
 
     def poll(self, frame: FrameType | None) -> bool:
@@ -120,7 +124,7 @@ class Watchdog:
         """Start watching the guard's thread."""
         with self._lock:
             self._watched.setdefault(guard.thread, guard)
-            if self._thread is None:
+            if self._thread is None and not IN_BROWSER:
                 self._thread = threading.Thread(target=self._run, name="ds101 watchdog", daemon=True)
                 self._thread.start()
 
@@ -129,6 +133,11 @@ class Watchdog:
         with self._lock:
             if self._watched.get(guard.thread) is guard:
                 del self._watched[guard.thread]
+
+    def sample(self, frame: FrameType | None) -> None:
+        """Inspect the stack that a signal has interrupted. The lock is not taken, since that code may be holding it."""
+        if guard := self._watched.get(threading.get_ident()):
+            guard.poll(frame)
 
     def _run(self) -> None:
         pause, idle = threading.Event(), 0
@@ -157,6 +166,8 @@ if hasattr(os, "register_at_fork"):  # A forked child has no watchdog thread, so
 
 def _raise_in(thread: int, kind: type[BaseException]) -> None:
     """Raise an exception in a thread at its next instruction, replacing any exception that is still pending."""
+    if IN_BROWSER:  # The caller is a signal handler, so the exception propagates into the interrupted code.
+        raise kind
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(kind))
 
 
