@@ -21,12 +21,14 @@ export class EditableCell {
     this.original = source ?? this.listing.querySelector("pre").textContent.replace(/\n$/, "");
     this.#source = this.original;
 
-    const button = (textContent, onclick) => element("button", { type: "button", textContent, onclick });
+    const button = (textContent, onclick) =>
+      element("button", { type: "button", className: "ds-button small", textContent, onclick });
     this.runButton = button(runLabel, () => this.#run());
     this.stopButton = button("Stop", () => onStop());
     this.editButton = button("Edit", () => this.edit());
     this.restoreButton = button("Restore original", () => this.restore());
-    this.runButton.className = "ds101-run";
+    this.runButton.classList.add("primary");
+    this.stopButton.classList.add("danger");
     this.status = element("span", { className: "ds101-cell-status", role: "status" });
     const buttons = [this.runButton, this.stopButton, this.editButton, this.restoreButton];
     this.toolbar = element("div", { className: "ds101-toolbar", role: "group", ariaLabel: label }, ...buttons);

@@ -1,11 +1,11 @@
-// The site has no kernel, so outputs are precomputed. This hides the outcome of each prediction until the user answers.
+// Recorded outputs would give away the predictions. This hides the outcome of each one until the user answers.
 
 (() => {
-  const COMPARISON = /^(You made no prediction)\. Actual result: ([\s\S]*)\.\s*$/;
+  const COMPARISON = /^(?:You made no prediction|You predicted: .*?)\. Actual result: /m;
 
   // Returns the block of a cell's output that compares a prediction with the outcome. The cell may show other things too.
   function comparisonIn(output) {
-    return [...output.querySelectorAll("pre")].find((block) => COMPARISON.test(block.textContent.trim()));
+    return [...output.querySelectorAll("pre")].find((block) => COMPARISON.test(block.textContent));
   }
 
   // Returns the outputs that follow a question, up to the one that compares the prediction with the outcome.
@@ -37,24 +37,29 @@
     for (const output of outputs) output.classList.add("ds101-folded");
     outputs[0].before(button);
     button.onclick = unfold;
+    // Running a cell replaces its recorded output. The page cannot see the answer to a question that has been run.
+    outputs.at(-1).closest("div.cell").addEventListener("ds101-run", unfold);
+    question.addEventListener("ds101-run", () => {
+      button.textContent = "Show the recorded result";
+    });
     return (choice) => {
       unfold();
       const comparison = comparisonIn(outputs.at(-1));
-      if (comparison)
-        comparison.textContent = comparison.textContent.replace(
-          COMPARISON,
-          `You predicted: ${choice}. Actual result: $2.`,
-        );
+      comparison.textContent = comparison.textContent.replace(
+        COMPARISON,
+        () => `You predicted: ${choice}. Actual result: `,
+      );
     };
   }
 
-  // Widgets call this to find their kernel. This stand-in receives the user's choice and reveals the outputs.
+  // Recorded widgets call this to find their kernel. This stand-in receives the user's choice and reveals the outputs.
   globalThis.ds101 = {
     claim(_, host) {
-      const question = host.closest("div.cell");
-      if (!host.classList.contains("ds101-widget") || !question || !host.querySelector('input[type="radio"]'))
+      const cell = host.closest("div.cell");
+      if (!cell || !host.matches(".ds101-widget") || !host.querySelector(":scope > label > input[type=radio]"))
         return undefined;
-      const choose = fold(question);
+      host.dataset.question = host.querySelector("p").lastChild.textContent.slice(1); // It follows "Predict."
+      const choose = fold(cell);
       return { on() {}, send: ({ say }) => choose(say[0]) };
     },
   };

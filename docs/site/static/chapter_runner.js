@@ -1,0 +1,81 @@
+// Runs a chapter's cell in Python, after the earlier cells that it needs. Cells that are up to date are not run again.
+
+const library = (module) => `__import__("importlib").import_module("ds101.${module}")`;
+const pythonValue = (value) => `__import__("json").loads(${JSON.stringify(JSON.stringify(value))})`;
+
+export class ChapterRunner {
+  #python;
+  #ready = false;
+  #runs = new Map(); // For each cell whose definitions are current: its source, its names, and when it ran.
+  #clock = 0;
+  #stopped = false;
+
+  // Each cell has a `label`, a `source` and an `original`. `files` has the contents of the files that the cells read.
+  constructor(cells, files, status) {
+    Object.assign(this, { cells, files, status });
+  }
+
+  // Returns {ok}, {stopped}, or the index of the cell that `failed` with its `error`. `answers` has pairs of a question
+  // and the user's prediction. `onStart(index)` is called before each cell, and may return an element for its output.
+  async run(target, answers, onStart) {
+    this.#stopped = false;
+    try {
+      await this.#start();
+      await this.#evaluate(`[${library("widgets.answers")}.remember(*pair) for pair in ${pythonValue(answers)}]`);
+      const cells = this.cells.slice(0, target + 1);
+      const sources = cells.map((cell) => cell.source),
+        originals = cells.map((cell) => cell.original);
+      const plan = await this.#evaluate(`${library("browser.dependencies")}.plan(*${pythonValue([sources, originals])})`);
+      for (const { index, needs, binds } of plan) {
+        if (index !== target && this.#isCurrent(index, sources[index], needs)) continue;
+        // Even a cell that fails may have replaced some names.
+        for (const [other, run] of this.#runs)
+          if (other === index || run.binds.some((name) => binds.includes(name))) this.#runs.delete(other);
+        const result = await this.#python.run(sources[index], { name: cells[index].label, output: onStart(index) });
+        if (result.stopped) {
+          this.#forget();
+          return { stopped: true };
+        }
+        if (!result.ok) return { failed: index, error: result.error };
+        this.#runs.set(index, { source: sources[index], binds, time: ++this.#clock });
+      }
+      return { ok: true };
+    } catch (error) {
+      this.#forget();
+      if (this.#stopped) return { stopped: true };
+      throw error;
+    }
+  }
+
+  stop() {
+    this.#stopped = true;
+    this.#python?.stop();
+    this.#forget();
+  }
+
+  #forget() {
+    this.#ready = false;
+    this.#runs.clear();
+  }
+
+  #isCurrent(index, source, needs) {
+    const run = this.#runs.get(index);
+    return run?.source === source && needs.every((need) => this.#runs.get(need)?.time < run.time);
+  }
+
+  async #evaluate(expression) {
+    if (this.#stopped) throw new Error("Python was stopped.");
+    return await this.#python.evaluate(expression);
+  }
+
+  async #start() {
+    if (this.#ready) return;
+    const { Python } = await import("./python/client.js");
+    this.#python ??= new Python({ status: this.status });
+    for (const [name, text] of Object.entries(this.files)) {
+      const path = `__import__("pathlib").Path(${pythonValue(name)})`;
+      await this.#evaluate(`[${path}.parent.mkdir(exist_ok=True), ${path}.write_text(${pythonValue(text)}, "utf-8")]`);
+    }
+    this.#ready = true;
+  }
+}

@@ -1,0 +1,90 @@
+"""The names that notebook cells use and bind, and the earlier cells that a cell therefore needs.
+
+>>> [step["index"] for step in plan(["a = 1", "b = 2", "c = a", "print(c)"])]
+[0, 2, 3]
+
+The analysis reads bytecode, in which the compiler has already resolved the scopes and ordered the operations. It does
+not see a cell that only changes an existing object, as in `items.append(1)`.
+"""
+
+from __future__ import annotations
+
+import dis
+import warnings
+from collections.abc import Iterator, Sequence
+from types import CodeType
+from typing import NamedTuple, TypedDict
+
+LOADS = frozenset({"LOAD_NAME", "LOAD_GLOBAL", "LOAD_FROM_DICT_OR_GLOBALS"})
+STORES = frozenset({"STORE_NAME", "STORE_GLOBAL"})
+
+
+class Names(NamedTuple):
+    """The global names that some code uses before it binds them, and the names that it binds."""
+
+    uses: frozenset[str]
+    binds: frozenset[str]
+
+
+class Step(TypedDict):
+    """A cell to run, with the indexes of the cells that it needs directly and the names that it binds."""
+
+    index: int
+    needs: list[int]
+    binds: list[str]
+
+
+def names_in(source: str) -> Names:
+    """Return the global names of a cell. A cell that does not compile has none."""
+    try:
+        with warnings.catch_warnings(action="ignore"):  # Running the cell reports them.
+            code = compile(source, "<cell>", "exec", dont_inherit=True)
+    except (SyntaxError, ValueError):
+        return Names(frozenset(), frozenset())
+    uses, binds = set[str](), set[str]()
+    for instruction in dis.get_instructions(code):
+        if instruction.opname in STORES and not instruction.argval.startswith("__"):
+            binds.add(instruction.argval)
+        else:
+            uses |= set(_loads(instruction)) - binds
+    return Names(frozenset(uses), frozenset(binds))
+
+
+def _loads(instruction: dis.Instruction) -> Iterator[str]:
+    if instruction.opname in LOADS:
+        yield instruction.argval
+    elif isinstance(instruction.argval, CodeType):
+        for nested in dis.get_instructions(instruction.argval):
+            yield from _loads(nested)
+
+
+def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[Step]:
+    """Return the steps that run the last cell: the cells that it needs, in order, and then the cell itself.
+
+    Args:
+        sources: The cells from the top of the notebook down to the one to run.
+        originals: The same cells before they were edited. A cell remains responsible for its original names, so that
+            a syntax error in it is reported instead of being hidden by an older definition.
+    """
+    names = [names_in(source) for source in sources]
+    binds = [cell.binds for cell in names]
+    for index, original in enumerate(originals):
+        if original != sources[index]:
+            binds[index] |= names_in(original).binds
+
+    steps: dict[int, Step] = {}
+    pending = [len(sources) - 1]
+    while pending:
+        index = pending.pop()
+        if index in steps:
+            continue
+        needs = set[int]()
+        for name in names[index].uses:
+            binders = [other for other in range(len(sources) - 1) if name in binds[other]]
+            if earlier := [other for other in binders if other < index]:
+                needs.add(earlier[-1])
+            elif name not in binds[index]:
+                pending += binders[-1:]  # A function can use a name that a later cell binds.
+        steps[index] = Step(index=index, needs=sorted(needs), binds=sorted(binds[index]))
+        pending += needs
+    return [steps[index] for index in sorted(steps)]
