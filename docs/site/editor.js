@@ -4,49 +4,27 @@ import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@
 import { pythonLanguage } from "@codemirror/lang-python";
 import { bracketMatching, HighlightStyle, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";
 import { EditorState } from "@codemirror/state";
-import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
-const LIGHT = {
-  "--editor-background": "#f8f9fb",
-  "--editor-text": "#1c2128",
-  "--editor-border": "#c5cad3",
-  "--editor-comment": "#59636e",
-  "--editor-keyword": "#a3196f",
-  "--editor-string": "#14662f",
-  "--editor-constant": "#8f4200",
-  "--editor-definition": "#0b55b8",
-};
-const DARK = {
-  "--editor-background": "#1a1c1e",
-  "--editor-text": "#e1e4e8",
-  "--editor-border": "#454a52",
-  "--editor-comment": "#9aa4af",
-  "--editor-keyword": "#f59ad0",
-  "--editor-string": "#8fd9a0",
-  "--editor-constant": "#f5b573",
-  "--editor-definition": "#82b8ff",
-};
-
+// The colors come from site.css, so they follow the light and dark themes.
 const theme = EditorView.theme({
   "&": {
-    ...LIGHT,
-    color: "var(--editor-text)",
-    background: "var(--editor-background)",
-    border: "1px solid var(--editor-border)",
-    borderRadius: "6px",
+    color: "var(--ds-ink)",
+    background: "var(--ds-band)",
+    border: "1px solid var(--ds-edge)",
+    borderRadius: "var(--ds-radius)",
     fontSize: "0.8125rem",
     overflow: "hidden",
   },
-  "body[data-theme=dark] &": DARK,
-  "@media (prefers-color-scheme: dark)": { "body:not([data-theme=light]) &": DARK },
-  "&.cm-focused": { outline: "2px solid var(--editor-definition)" },
-  ".cm-scroller": { fontFamily: "var(--font-stack--monospace, monospace)", lineHeight: "1.5", overflow: "auto" },
-  ".cm-content": { caretColor: "var(--editor-text)", padding: "8px 0" },
-  ".cm-gutters": { color: "var(--editor-comment)", background: "var(--editor-background)", border: "none" },
+  "&.cm-focused": { outline: "2px solid var(--ds-accent)" },
+  ".cm-scroller": { fontFamily: "var(--ds-mono)", lineHeight: "1.5", overflow: "auto" },
+  ".cm-content": { caretColor: "var(--ds-ink)", padding: "8px 0" },
+  ".cm-gutters": { color: "var(--ds-soft)", background: "var(--ds-band)", border: "none" },
+  ".cm-specialChar": { color: "var(--ds-bad)" },
   ".editor-help": {
-    color: "var(--editor-comment)",
-    borderTop: "1px solid var(--editor-border)",
+    color: "var(--ds-soft)",
+    borderTop: "1px solid var(--ds-edge)",
     fontSize: "0.75rem",
     padding: "2px 8px",
   },
@@ -56,13 +34,13 @@ const theme = EditorView.theme({
 });
 
 const highlighting = HighlightStyle.define([
-  { tag: tags.comment, color: "var(--editor-comment)", fontStyle: "italic" },
-  { tag: [tags.keyword, tags.meta], color: "var(--editor-keyword)" },
-  { tag: [tags.string, tags.escape], color: "var(--editor-string)" },
-  { tag: [tags.number, tags.bool, tags.null], color: "var(--editor-constant)" },
+  { tag: tags.comment, color: "var(--ds-soft)", fontStyle: "italic" },
+  { tag: [tags.keyword, tags.meta], color: "var(--ds-purple)" },
+  { tag: [tags.string, tags.escape], color: "var(--ds-good)" },
+  { tag: [tags.number, tags.bool, tags.null], color: "var(--ds-warn)" },
   {
     tag: [tags.definition(tags.className), tags.function(tags.definition(tags.variableName))],
-    color: "var(--editor-definition)",
+    color: "var(--ds-accent)",
     fontWeight: "600",
   },
 ]);
@@ -97,8 +75,8 @@ let editorCount = 0;
 /**
  * Add an editor to `parent`.
  *
- * `onChange(text)` is called after each edit by the user, and `onRun()` for Ctrl+Enter or Cmd+Enter. Assigning to `value`
- * loads another document: it clears the undo history and does not call `onChange`.
+ * `onChange(text)` is called after each edit by the user, and `onRun()` for Ctrl+Enter, Cmd+Enter or Shift+Enter.
+ * Assigning to `value` loads another document: it clears the undo history and does not call `onChange`.
  */
 export function createEditor(parent, { value = "", label = "Python code", readOnly = false, onChange, onRun } = {}) {
   const help = document.createElement("div");
@@ -116,11 +94,12 @@ export function createEditor(parent, { value = "", label = "Python code", readOn
     return true;
   };
   const extensions = [
-    keymap.of(onRun ? ["Ctrl-Enter", "Meta-Enter"].map((key) => ({ key, run })) : []),
+    keymap.of(onRun ? ["Ctrl-Enter", "Meta-Enter", "Shift-Enter"].map((key) => ({ key, run })) : []),
     tabIndentation(),
     keymap.of([...defaultKeymap, ...historyKeymap]),
     history(),
     lineNumbers(),
+    highlightSpecialChars(), // Invisible characters could disguise what shared code does.
     pythonLanguage,
     indentUnit.of("    "),
     indentOnInput(),

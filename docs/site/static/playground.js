@@ -1,0 +1,225 @@
+// The playground. The URL fragment names what is in the editor: #example-NAME, #draft-NUMBER or #code=SHARED_CODE.
+
+import { createEditor } from "./editor.js";
+import * as drafts from "./playground-drafts.js";
+import { decode, encode } from "./playground-link.js";
+import { Python } from "./python/client.js";
+
+const SHARED_PREFIX = "code=";
+const LIBRARY = '__import__("importlib").import_module("ds101.browser.playground")'; // This defines no global name.
+const IDLE = "Click Run or Model check. The first click downloads Python, which takes a few seconds.";
+const READY = "Click Run or Model check.";
+const SHARED =
+  "This code came from a shared link and is not part of ds101. Read it before you click Run or Model check.";
+const NOT_SAVED = "Your browser did not let this page save your draft. To keep the code, copy it or use Share.";
+
+const byId = (id) => document.getElementById(id);
+const examples = [...document.querySelectorAll('.playground-examples [id^="example-"]')].map((listing) => {
+  const code = listing.querySelector("pre").textContent;
+  const title = code.match(/^"""(.*)\./)[1];
+  return { id: listing.id, title, origin: title.split(":")[0], code };
+});
+
+const python = new Python({ status: byId("loading") });
+const editor = createEditor(byId("editor"), { label: "Python code", onChange: saveDraft, onRun: () => execute(run) });
+let current = examples[0]; // The example, draft or shared code that is in the editor.
+let job = null; // This identifies the execution in progress, so that one that was stopped cannot report its result.
+let hasStarted = false;
+
+function showNotice(text = "", { warning = false } = {}) {
+  const notice = byId("notice");
+  if (notice.textContent !== text) notice.textContent = text;
+  notice.hidden = !text;
+  notice.classList.toggle("warning", warning);
+  byId("link").hidden = true;
+}
+
+function showStatus(text, verdict) {
+  byId("status").textContent = text;
+  if (verdict) byId("status").dataset.verdict = verdict;
+  else delete byId("status").dataset.verdict;
+}
+
+// Examples, drafts and shared code
+
+function titleOf(entry) {
+  return entry.title ?? `${entry.id.replace("draft-", "Draft ")} (${entry.origin})`;
+}
+
+function updatePicker() {
+  const groups = {
+    "From a link": current.id.startsWith(SHARED_PREFIX) ? [current] : [],
+    Examples: examples,
+    "Your drafts": drafts.all(),
+  };
+  byId("picker").replaceChildren();
+  for (const [label, entries] of Object.entries(groups).filter(([, entries]) => entries.length)) {
+    const group = Object.assign(document.createElement("optgroup"), { label });
+    group.append(...entries.map((entry) => new Option(titleOf(entry), entry.id)));
+    byId("picker").append(group);
+  }
+  byId("picker").value = current.id;
+  byId("delete").hidden = !drafts.find(current.id);
+}
+
+function open(entry) {
+  if (job) stop();
+  current = entry;
+  editor.value = entry.code;
+  clearOutput();
+  showStatus(hasStarted ? READY : IDLE);
+  showNotice(entry.id.startsWith(SHARED_PREFIX) ? SHARED : "");
+  updatePicker();
+}
+
+/** Return the example, draft or shared code that a fragment names, or undefined if it names a part of the page. */
+async function lookUp(id) {
+  if (id.startsWith(SHARED_PREFIX))
+    return { id, title: "Shared code", origin: "Shared code", code: await decode(id.slice(SHARED_PREFIX.length)) };
+  if (!/^(example|draft)-/.test(id)) return undefined;
+  const entry = examples.find((example) => example.id === id) ?? drafts.find(id);
+  if (entry) return entry;
+  throw new Error(
+    id.startsWith("draft-")
+      ? "This browser does not have that draft. To send code to another browser, use Share."
+      : "There is no such example. Choose one from the menu.",
+  );
+}
+
+async function openFragment() {
+  const fragment = location.hash;
+  try {
+    const entry = await lookUp(fragment.slice(1));
+    if (entry && location.hash === fragment) open(entry);
+  } catch (error) {
+    showNotice(`${error.message} The editor shows "${titleOf(current)}" instead.`, { warning: true });
+    updatePicker();
+  }
+}
+
+function saveDraft(code) {
+  const previousId = current.id;
+  current = drafts.save(current, code);
+  if (current.id !== previousId) updatePicker();
+  if (location.hash !== `#${current.id}`) history.replaceState(null, "", `#${current.id}`);
+  showNotice(drafts.hasUnsaved() ? NOT_SAVED : "", { warning: true });
+  if (!job && byId("status").dataset.verdict) showStatus("The code has changed since this result.");
+}
+
+function deleteDraft() {
+  if (!confirm(`Delete ${titleOf(current)}? This cannot be undone.`)) return;
+  drafts.remove(current.id);
+  open(drafts.all()[0] ?? examples[0]);
+  history.replaceState(null, "", `#${current.id}`);
+  byId("picker").focus();
+}
+
+async function share() {
+  const link = byId("link");
+  try {
+    link.value = new URL(`#${SHARED_PREFIX}${await encode(editor.value)}`, location.href);
+  } catch (error) {
+    showNotice(error.message, { warning: true });
+    return;
+  }
+  try {
+    await navigator.clipboard.writeText(link.value);
+    showNotice("The link is on your clipboard. It contains the code as it is now.");
+  } catch {
+    showNotice("Copy this link. It contains the code as it is now.");
+  }
+  link.hidden = false;
+  link.focus();
+  link.select();
+}
+
+// Running
+
+const run = {
+  progress: "Running…",
+  code: `${LIBRARY}.simulate(globals())`,
+  summarize: async () => [
+    byId("printed").hasChildNodes() || byId("result").hasChildNodes()
+      ? "The run finished."
+      : "The run finished without output. To see a diagram, define simulate() and return world.trace from it.",
+  ],
+};
+
+const check = {
+  progress: "Model checking…",
+  code: `_report = ${LIBRARY}.model_check(globals())\n_report.counterexample`,
+  summarize: () => python.evaluate("[_report.summary, _report.verdict.value]"),
+};
+
+async function execute(action) {
+  if (job) return;
+  const thisJob = {};
+  const source = editor.value;
+  setJob(thisJob);
+  clearOutput();
+  showStatus("Starting Python…");
+  byId("results").scrollIntoView({ block: "nearest" });
+  const steps = [
+    () => python.start(),
+    () => {
+      hasStarted = true;
+      showStatus(action.progress);
+      return python.reset();
+    },
+    () => python.run(source, { name: "your code", output: byId("printed") }),
+    () => python.run(action.code, { name: "the playground", output: byId("result") }),
+    async () => showStatus(...(await action.summarize())),
+  ];
+  try {
+    for (const step of steps) {
+      const outcome = await step();
+      if (job !== thisJob) return;
+      if (outcome?.ok === false) {
+        showStatus("The code ended with an error.", "error");
+        break;
+      }
+    }
+  } catch (error) {
+    if (job !== thisJob) return;
+    showStatus(`The code could not be run. ${error.message}`, "error");
+  }
+  setJob(null);
+  byId("results").scrollIntoView({ block: "nearest" });
+}
+
+function stop() {
+  if (!job) return;
+  setJob(null);
+  python.stop();
+  showStatus("Stopped. You can edit the code and run it again.");
+}
+
+function setJob(value) {
+  job = value;
+  // A button that was really disabled would lose the keyboard focus.
+  byId("run").ariaDisabled = byId("check").ariaDisabled = String(Boolean(job));
+  byId("stop").ariaDisabled = String(!job);
+}
+
+function clearOutput() {
+  byId("printed").replaceChildren();
+  byId("result").replaceChildren();
+}
+
+byId("run").onclick = () => execute(run);
+byId("check").onclick = () => execute(check);
+byId("stop").onclick = stop;
+byId("share").onclick = share;
+byId("delete").onclick = deleteDraft;
+byId("picker").onchange = ({ target }) => {
+  // Assigning to location.hash would make Back step through every example, but shared code must remain reachable.
+  history[current.id.startsWith(SHARED_PREFIX) ? "pushState" : "replaceState"](null, "", `#${target.value}`);
+  openFragment();
+};
+addEventListener("hashchange", openFragment);
+addEventListener("storage", updatePicker);
+addEventListener("beforeunload", (event) => drafts.hasUnsaved() && event.preventDefault());
+
+open(drafts.all()[0] ?? examples[0]);
+await openFragment();
+byId("playground").hidden = false;
