@@ -1,0 +1,188 @@
+// Makes a lab's page interactive: editors, checks, the draft and the download. lab_pages.py describes the cells.
+
+import { EditableCell, element } from "./cell.js";
+import { Draft } from "./lab_draft.js";
+import { Runner } from "./lab_runner.js";
+
+const SAVED = "Your work is saved in this browser.";
+const NOT_SAVED =
+  "Your work cannot be saved, because this browser’s storage is blocked or full. Download the notebook before you leave.";
+const LABELS = {
+  task: "Code for",
+  check: "Check for",
+  setup: "Setup for",
+  fixed: "Setup for",
+  scratch: "Scratch cell for",
+};
+
+const lab = JSON.parse(document.getElementById("lab-data").textContent);
+const cells = [];
+const runner = new Runner(cells, element("div", { className: "lab-progress" }));
+const draft = new Draft(lab.name, (key, text) => {
+  const cell = cells.find((other) => other.key === key);
+  if (cell) show(cell, text);
+  showDraft("Updated with the changes from another tab.");
+});
+const saveStatus = element("span", { className: "lab-save-status", role: "status" });
+const leftovers = element("div", { className: "lab-leftovers" });
+
+// The shared cell restores the original code without asking, which would throw away a solution.
+class LabCell extends EditableCell {
+  restore() {
+    if (!this.edited || confirm(`Discard your changes to “${this.label}”?`)) super.restore();
+  }
+}
+
+function button(textContent, style, onclick) {
+  return element("button", { type: "button", className: `ds-button small ${style}`, textContent, onclick });
+}
+
+function addCell(properties) {
+  const { role, heading } = properties;
+  const repeats = cells.filter((cell) => cell.role === role && cell.heading === heading).length;
+  const label = `${LABELS[role] ?? "Code for"} ${heading}${repeats ? ` (${repeats + 1})` : ""}`;
+  const cell = { label, text: properties.original, ...properties };
+  cells.push(cell);
+  return cell;
+}
+
+function edit(cell, text) {
+  cell.text = text;
+  draft.set(cell.key, text === cell.original ? null : text);
+  runner.invalidate(cell);
+  showDraft();
+}
+
+// Puts saved text into a cell, or its original text if `text` is null.
+function show(cell, text) {
+  if (cell.text === (text ?? cell.original)) return;
+  cell.text = text ?? cell.original;
+  if (cell.view) cell.view.source = cell.text;
+  else cell.box.value = cell.text;
+  if (cell.details) cell.details.open = true;
+  runner.invalidate(cell);
+}
+
+function makeRunnable(cell, host) {
+  const isCheck = cell.role === "check";
+  cell.view = new LabCell(host, {
+    label: cell.label,
+    source: cell.original,
+    runLabel: isCheck ? "Run the check" : "Run",
+    onRun: () => runner.run(cell),
+    onStop: () => runner.stop(),
+    onChange: (text) => edit(cell, text),
+  });
+  if (isCheck) {
+    // The grader restores the check cells, so editing one here would only be misleading.
+    cell.view.editButton.hidden = true;
+    cell.view.edit = () => {};
+    host.classList.add("lab-check");
+  }
+}
+
+function addScratchCell(after, { key, heading }) {
+  const original = "# Try anything here, such as a replay line from a report.\n";
+  const cell = addCell({ role: "scratch", key: `scratch/${key}`, heading, original });
+  const listing = element("div", { className: "highlight" }, element("pre", {}, original));
+  const host = element("div", { className: "cell" }, element("div", { className: "cell_input" }, listing));
+  const note = element("p", {}, "This cell is saved in your draft, but it is not part of the downloaded notebook.");
+  cell.details = element("details", { className: "lab-scratch" }, element("summary", {}, "Scratch cell"), note, host);
+  after.after(cell.details);
+  makeRunnable(cell, host);
+}
+
+function addAnswerBox(host, { index, key }) {
+  const label = `Your answer to question ${cells.filter(({ role }) => role === "answer").length + 1}`;
+  const cell = addCell({ role: "answer", index, key, label, original: "" });
+  cell.box = element("textarea", { rows: 5, autocomplete: "off", oninput: () => edit(cell, cell.box.value) });
+  host.append(element("label", { className: "lab-answer" }, label, cell.box));
+}
+
+function setUp({ index, role, heading, source }) {
+  const released = lab.notebook.cells[index];
+  const { grade_id: gradeId, points } = released.metadata.nbgrader ?? {};
+  const host = document.querySelector(`.tag_lab-cell-${index}`);
+  const key = gradeId ?? `cell/${released.id}`;
+  const properties = { index, role, heading, points, original: source ?? released.source.join("") };
+  if (role === "answer") addAnswerBox(host, { index, key });
+  else if (role === "fixed") addCell(properties);
+  else if (role === "processes") {
+    const text = "Not available in the browser: this cell needs real processes.";
+    host.append(element("p", { className: "lab-unavailable" }, element("span", { className: "ds-badge" }, text)));
+  } else if (role !== "picture") makeRunnable(addCell({ ...properties, key }), host);
+  if (points !== undefined && role !== "answer") addScratchCell(host, { key, heading });
+}
+
+function download() {
+  const notebook = structuredClone(lab.notebook);
+  for (const { index, text, original } of cells) {
+    if (index !== undefined && text !== original) notebook.cells[index].source = text.split(/(?<=\n)/);
+  }
+  const file = new Blob([`${JSON.stringify(notebook, null, 1)}\n`], { type: "application/x-ipynb+json" });
+  const href = URL.createObjectURL(file);
+  element("a", { href, download: `${lab.name}.ipynb` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+function reset() {
+  const question =
+    "Delete all your code and answers for this lab from this browser, in every tab? You cannot undo this.";
+  if (!confirm(question)) return;
+  runner.stop();
+  draft.clear();
+  for (const cell of cells) {
+    show(cell, null);
+    if (!cell.view) continue;
+    cell.view.output.replaceChildren();
+    cell.view.showStatus("");
+  }
+  showDraft("The lab was reset.");
+}
+
+// Shows whether the draft is saved, and any saved text that belongs to no cell of this page.
+function showDraft(message = SAVED) {
+  const text = draft.working ? message : NOT_SAVED;
+  if (saveStatus.textContent !== text) saveStatus.textContent = text; // A screen reader announces every change.
+  saveStatus.classList.toggle("lab-warning", !draft.working);
+  const entries = [...draft.entries].filter(([key]) => !cells.some((cell) => cell.key === key));
+  leftovers.replaceChildren(...entries.map(leftover));
+  if (entries.length && draft.working) saveStatus.append(" Some other saved text is listed at the top of the page.");
+}
+
+function leftover([key, text]) {
+  const discard = () => {
+    if (!confirm("Delete this saved text?")) return;
+    draft.set(key, null);
+    showDraft();
+  };
+  return element(
+    "div",
+    { className: "ds-note" },
+    element(
+      "p",
+      {},
+      `This text (${key}) is from another tab or an earlier version of the lab. It is not in the downloaded notebook, so copy what you need.`,
+    ),
+    element("pre", { tabIndex: 0 }, text),
+    button("Delete this text", "danger", discard),
+  );
+}
+
+for (const description of lab.cells) setUp(description);
+const saved = draft.entries;
+for (const cell of cells) show(cell, saved.get(cell.key) ?? null);
+document.querySelector(".lab-introduction").after(leftovers);
+document
+  .querySelector("article")
+  .append(
+    element(
+      "div",
+      { className: "ds-toolbar lab-bar", role: "group", ariaLabel: "Your draft" },
+      button("Download notebook", "primary", download),
+      button("Reset lab", "danger", reset),
+      saveStatus,
+    ),
+  );
+showDraft();
+addEventListener("beforeunload", (event) => draft.unsaved && event.preventDefault());

@@ -1,0 +1,100 @@
+// Runs the cells of a lab page. Every run starts from a fresh namespace, so its result depends only on the current code.
+
+const PREREQUISITES = ["fixed", "setup", "task"];
+
+export class Runner {
+  #cells;
+  #progress;
+  #python;
+  #current;
+
+  // `cells` are in page order. `progress` is the element in which Python reports that it is loading.
+  constructor(cells, progress) {
+    this.#cells = cells;
+    this.#progress = progress;
+  }
+
+  async run(target) {
+    if (this.#current) {
+      target.view.showStatus(`Wait for “${this.#current.target.label}” to finish, or stop it.`);
+      return;
+    }
+    const run = { target, stopped: false, edited: false };
+    this.#current = run;
+    target.view.busy = true;
+    target.view.toolbar.after(this.#progress);
+    try {
+      const status = await this.#execute(run);
+      if (!run.stopped) target.view.showStatus(status + (run.edited ? " The code has changed since." : ""));
+    } catch (error) {
+      if (!run.stopped) target.view.showStatus(`Python could not run this cell: ${error.message}`);
+    } finally {
+      if (this.#current === run) this.#finish();
+    }
+  }
+
+  stop() {
+    const run = this.#current;
+    if (!run) return;
+    run.stopped = true;
+    this.#python?.stop();
+    run.target.view.showStatus("Stopped. Any results below are incomplete.");
+    this.#finish();
+  }
+
+  // Marks the results that an edit of `cell` has made out of date.
+  invalidate(cell) {
+    for (const later of this.#cells.filter((other) => this.#prerequisites(other).includes(cell))) {
+      if (later === this.#current?.target) this.#current.edited = true;
+      else if (later.view?.output.hidden === false) later.view.showStatus("The code has changed since this ran.");
+    }
+    if (cell === this.#current?.target) this.#current.edited = true;
+  }
+
+  #finish() {
+    this.#current.target.view.busy = false;
+    this.#current = undefined;
+  }
+
+  #prerequisites(cell) {
+    return this.#cells.slice(0, this.#cells.indexOf(cell)).filter(({ role }) => PREREQUISITES.includes(role));
+  }
+
+  // Returns the status to show at the end.
+  async #execute(run) {
+    const { target } = run;
+    const { view } = target;
+    view.showStatus("Starting Python…");
+    const { Python } = await import("./python/client.js");
+    if (run.stopped) return "";
+    this.#python ??= new Python({ status: this.#progress });
+    await this.#python.start();
+    if (run.stopped) return "";
+    await this.#python.reset();
+    const output = view.replaceOutput();
+    output.replaceChildren();
+
+    // Like the grader, continue after an error, because the target may not need the cell that failed.
+    const failed = [];
+    for (const cell of this.#prerequisites(target)) {
+      if (run.stopped) return "";
+      view.showStatus(`Running “${cell.label}” first…`);
+      const { ok } = await this.#python.run(cell.text, { name: cell.label, output: cell.view?.replaceOutput() });
+      cell.view?.showStatus(ok || run.stopped ? "" : "This cell failed.");
+      if (!ok) failed.push(`“${cell.label}”`);
+    }
+    if (run.stopped) return "";
+
+    const isCheck = target.role === "check";
+    view.showStatus(isCheck ? "Checking…" : "Running…");
+    const source = isCheck ? target.text.replace(/^check\(/m, "_points = check(") : target.text;
+    const { ok } = await this.#python.run(source, { name: target.label, output });
+    if (run.stopped) return "";
+    let status = ok ? "Done." : "This cell failed.";
+    if (ok && isCheck) {
+      const points = Number(await this.#python.evaluate("_points"));
+      status = `Practice score: ${points} of ${target.points} points.`;
+    }
+    return failed.length ? `${status} There is an error above, in ${failed.join(" and ")}.` : status;
+  }
+}
