@@ -20,9 +20,12 @@ from ds101.browser.cells import Cell, format_error, getfile_with_cells
 from ds101.browser.outputs import MAX_TEXT, Outputs, Stream
 from ds101.host import IN_BROWSER, use_display
 from ds101.live.link import RequestHandler, use_transport
-from ds101.world.watchdog import watchdog
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout, watchdog
 
 TICK = 14  # SIGALRM. The worker delivers this signal every 250 ms through Pyodide's interrupt buffer.
+# A browser has no Ctrl-C, and its Stop button loses all variables. So all handlers and invariants have a timeout here.
+STUCK_AFTER = 5.0  # seconds
+RUNTIMES = ("ds101.world.handler_run", "ds101.explorer.")  # The modules that call them.
 
 
 @dataclass(frozen=True)
@@ -47,6 +50,7 @@ class Kernel:
         self._outputs = Outputs(lambda output: self._post({"type": "output", "output": output}))
         self._cells: list[Cell] = []
         self._handlers: dict[str, RequestHandler] = {}
+        self._guard = handler_timeout(STUCK_AFTER)
         self.reset()
         if IN_BROWSER:
             restrictions.install()
@@ -58,8 +62,6 @@ class Kernel:
         vars(self._main)["display"] = self._outputs.display
         self._cells.clear()
         self._handlers.clear()
-        if checking := sys.modules.get("ds101.labs.checking"):
-            checking.forget_failures()
 
     def run(self, source: str, name: str = "cell") -> str:
         """Run a cell, and display the value of its last expression.
@@ -118,9 +120,11 @@ class Kernel:
 
     def _tick(self, _: int, frame: FrameType | None) -> None:
         """Do the periodic work that background threads do in Jupyter."""
-        if not _is_producing_output(frame):
+        if not _outermost(frame, Outputs.__module__):  # That class is not reentrant.
             self._outputs.flush()
         watchdog.sample(frame)
+        if runtime := _outermost(frame, RUNTIMES):
+            self._guard.poll_above(runtime, frame)
 
     @contextmanager
     def _active(self) -> Iterator[None]:
@@ -132,6 +136,7 @@ class Kernel:
         use_display(self._outputs.display)
         use_transport(self._open_link)
         self._outputs.begin()
+        self._guard = handler_timeout(STUCK_AFTER, again=MIN_HANDLER_TIMEOUT)
         try:
             yield
         finally:
@@ -141,8 +146,11 @@ class Kernel:
             self._outputs.flush()
 
 
-def _is_producing_output(frame: FrameType | None) -> bool:
-    """Return whether a signal has interrupted `Outputs`, which is not reentrant."""
-    while frame is not None and frame.f_globals.get("__name__") != Outputs.__module__:
+def _outermost(frame: FrameType | None, modules: str | tuple[str, ...]) -> FrameType | None:
+    """Return the outermost frame on a stack whose module's name starts with one of `modules`."""
+    outermost = None
+    while frame is not None:
+        if str(frame.f_globals.get("__name__")).startswith(modules):
+            outermost = frame
         frame = frame.f_back
-    return frame is not None
+    return outermost

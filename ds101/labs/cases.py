@@ -17,6 +17,7 @@ import msgspec
 from ds101.checks.result import CheckResult, broken, inconclusive
 from ds101.draw.text_format import counted
 from ds101.errors import LaunchError, Mistake, NodeError
+from ds101.host import IN_BROWSER
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.shrink import shrink
 from ds101.verdict import Verdict
@@ -26,6 +27,11 @@ MAX_SHRINK_ATTEMPTS = 200  # Each attempt runs one more test case.
 
 def judge_by_cases(parts: Parts, asked: Sequence[Property], effort: Effort) -> CaseEvaluator:
     """Create an evaluator that uses generated test cases. Pass this function to `Lab` as `judging`."""
+    if IN_BROWSER:
+        raise Mistake(
+            "The checks of this lab need real processes and sockets, which a browser does not provide. "
+            "Install ds101 and open the lab on your own computer."
+        )
     return CaseEvaluator(parts, asked, effort)
 
 

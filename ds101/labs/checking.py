@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from ds101.checks.result import CheckResult
 from ds101.console import printable
-from ds101.host import IN_BROWSER, Display, notebook_display
+from ds101.host import Display, notebook_display
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
 from ds101.labs.report import Report
 from ds101.labs.specification import DEFER, Effort, Lab, Parts, Property, find_lab
@@ -73,7 +73,8 @@ def check(
 ) -> int:
     """Check a solution, display the report as results arrive, and return the points earned.
 
-    During grading, this function exports the solution instead, and the judge checks it in a separate process.
+    During grading, this function exports the solution instead, and the judge checks it in a separate process. In a
+    browser, it leaves out the stages on real processes and labels the points as practice.
 
     Args:
         lab: The lab's name, such as "lab01".
@@ -118,11 +119,6 @@ def show_report(lab: str, *solution: Any, only: str, effort: Effort) -> Report:
     return report
 
 
-def forget_failures() -> None:
-    """Forget the results of earlier checks, so that later reports do not refer to them."""
-    _broken.clear()
-
-
 def _broken_in_other_cells(report: Report) -> set[str]:
     return _broken.get(report.lab.name, set()) - {prop.title for prop in report.asked}
 
@@ -143,8 +139,6 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
     asked = _select(specification, parts, only, effort)
     for module in dict.fromkeys(prop.check.__module__ for prop in asked):
         preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
-    if IN_BROWSER:
-        effort = replace(effort, worlds=frozenset({"orders", "simulation"}))
     evaluator = specification.judging(parts, asked, effort)
     findings: dict[str, CheckResult] = {}
     first = ""

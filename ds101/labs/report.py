@@ -14,6 +14,7 @@ from textwrap import shorten
 from ds101.checks.render import VERDICT_SYMBOLS, html_of, text_of, with_code
 from ds101.checks.result import CheckResult
 from ds101.errors import Mistake
+from ds101.host import IN_BROWSER
 from ds101.labs.prerequisites import prerequisite_hint
 from ds101.labs.specification import Lab, Property, find_lab
 from ds101.live import Player
@@ -21,6 +22,10 @@ from ds101.verdict import Verdict
 
 COLORS = {Verdict.HOLDS: "#15803d", Verdict.BROKEN: "#dc2626", Verdict.INCONCLUSIVE: "#b45309"}
 MAX_REASON_LENGTH = 300  # characters
+PRACTICE_NOTE = (
+    "This is a practice score from simulation and model checking only. The checks on real processes were not run, "
+    "because a browser cannot start processes. Grading includes them, and it uses other seeds."
+)
 
 
 @dataclass(frozen=True)
@@ -36,6 +41,7 @@ class Report:
         progress_message: A progress message, which is empty once the report is complete.
         runs: The number of runs so far, in a lab whose parts are nodes.
         failed_before: The parts that failed an earlier check which this report does not repeat.
+        practice: Whether the check ran in a browser, and therefore without real processes.
     """
 
     lab: Lab
@@ -46,6 +52,7 @@ class Report:
     progress_message: str = ""
     runs: int = 0
     failed_before: frozenset[str] = frozenset()
+    practice: bool = IN_BROWSER
 
     def __bool__(self) -> bool:
         """Return whether every property holds. Like a `CheckResult`, raise `Inconclusive` if that is unknown."""
@@ -141,7 +148,9 @@ class Report:
         return _html(self)
 
     def _lines(self) -> Iterator[str]:
-        yield f"{self.lab.name}: {self.points} of {self.max_points} points"
+        yield _heading(self)
+        if self.practice:
+            yield f"  {PRACTICE_NOTE}"
         shown = {""}  # A single crash breaks many properties for the same reason, which is printed only once.
         for prop in self.asked:
             yield self._line_of(prop)
@@ -166,6 +175,10 @@ class Report:
             return f"  · {prop.display_name}  (to do)"
         earned = prop.points if finding.verdict is Verdict.HOLDS else 0
         return f"  {VERDICT_SYMBOLS[finding.verdict]} {prop.display_name}  ({earned}/{prop.points})"
+
+
+def _heading(report: Report) -> str:
+    return f"{report.lab.name}: {report.points} of {report.max_points} points{' (practice)' if report.practice else ''}"
 
 
 def _brief_reason(report: Report, prop: Property) -> str:
@@ -196,9 +209,10 @@ def _html(report: Report) -> str:
     else:
         details = html_of(_explanation(explained, report.findings[explained.title])) if explained else ""
     notes = "".join(f"<p><b>{with_code(note)}</b></p>" for note in report.notes)
+    practice = f"<p>{PRACTICE_NOTE}</p>" if report.practice else ""
     return (
         '<div class="ds101-report">'
-        f"<p><b>{escape(report.lab.name)}: {report.points} of {report.max_points} points</b></p>"
+        f"<p><b>{escape(_heading(report))}</b></p>{practice}"
         f'<ul style="list-style:none;padding-left:0">{items}</ul>{notes}{details}{progress}</div>'
     )
 

@@ -96,6 +96,11 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
         if self._has_raised and not IN_BROWSER:
             _cancel_pending_exception(self.thread)
 
+    def poll_above(self, base: FrameType, frame: FrameType | None) -> None:
+        """Inspect the calls that `base` has made, without a `with` block."""
+        self.thread, self._base = threading.get_ident(), base
+        self.poll(frame)
+
     def poll(self, frame: FrameType | None) -> bool:
         """Inspect the thread's current stack, and return False if the thread has left the `with` block."""
         calls = _user_frames(frame, self._base)

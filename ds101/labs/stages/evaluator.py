@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ds101.checks.result import CheckResult, holds, inconclusive
 from ds101.errors import Ds101Error
+from ds101.host import IN_BROWSER
 from ds101.labs.specification import DEFER, Effort, Parts, Property
 from ds101.labs.stages.discard_output import discard_output
 from ds101.labs.stages.explain_failure import explain_failure, with_evidence
@@ -14,6 +15,8 @@ from ds101.labs.stages.model_check import ModelCheck
 from ds101.labs.stages.replay import replay_run
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.labs.stages.trial_runner import TrialRunner
+
+NO_PROCESSES = "The runs on real processes that check this property cannot be made in a browser."
 
 
 def judge_in_worlds(parts: Parts, asked: Sequence[Property], effort: Effort) -> StageEvaluator:
@@ -39,7 +42,7 @@ class StageEvaluator:
         self._runners: dict[str, ModelCheck | TrialRunner] = {
             stage.name: stage.begin(parts, [prop for prop in asked if stage in prop.data["worlds"]], effort)
             for stage in stages.values()
-            if not effort.worlds or stage.kind in effort.worlds
+            if (not effort.worlds or stage.kind in effort.worlds) and not (IN_BROWSER and stage.kind == "processes")
         }
         self._failures: dict[str, Failure] = {}
         # After a stuck handler or a message storm, every run would take seconds, so all properties share this result.
@@ -78,7 +81,10 @@ class StageEvaluator:
                 self._failures[prop.title] = failure
                 self._fatal_result = _with_coverage(failure.result, outcomes[-1:]) if failure.is_slow else None
                 return _with_coverage(with_evidence(prop, failure), outcomes[-1:])
-        return _with_coverage(_combine(outcomes), outcomes)
+        result = _combine(outcomes)
+        if IN_BROWSER and result.unseen and any(stage.kind == "processes" for stage in prop.data["worlds"]):
+            result = inconclusive(f"{result.headline} {NO_PROCESSES}" if outcomes else NO_PROCESSES)
+        return _with_coverage(result, outcomes)
 
     def explain(self, prop: Property, result: CheckResult) -> CheckResult:
         """Add the shrunk counterexample to a result. This can take a few seconds."""

@@ -9,6 +9,7 @@ from typing import Any
 from ds101.checks.result import CheckResult, inconclusive
 from ds101.errors import Mistake
 from ds101.explorer import replay
+from ds101.host import IN_BROWSER
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
 from ds101.labs.stages.explain_failure import explain_run
@@ -45,6 +46,8 @@ def _replay(prop: Property, stage: Any, nodes: Any, runtime: str, encoded_run: s
     if runtime == "order":
         return _replay_schedule(prop, stage, nodes, encoded_run)
     if runtime == "real":
+        if IN_BROWSER:
+            return inconclusive("This line replays a run on real processes, which a browser cannot start.")
         try:
             run = run_trial(stage, lambda: nodes, trial_from(encoded_run, nodes))
         except HarnessError as error:
