@@ -6,7 +6,7 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 # Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
 PARALLEL := --numprocesses 4 --dist loadfile --no-loadscope-reorder
 
-.PHONY: test soak grade mutants lint notebooks coverage pictures cli site package bench lock browser sandbox pythons
+.PHONY: test soak grade mutants lint notebooks coverage pictures cli site serve package bench lock browser sandbox pythons
 
 test: lint browser sandbox pythons  ## run everything that CI runs
 	$(BIN)/ds101 notebooks --check
@@ -47,6 +47,9 @@ cli: install  ## regenerate the command-line reference in docs/cli.md
 
 site: install  ## build the website in build/site
 	$(BIN)/python docs/site/build.py
+
+serve: site  ## build the website and serve it on this computer: make serve PORT=8000
+	$(BIN)/python -m http.server --bind 127.0.0.1 --directory build/site $(or $(PORT),8000)
 
 package: install  ## build the package in build/package and test it
 	rm -rf build/package

@@ -13,6 +13,9 @@ from collections.abc import Iterable, Iterator
 from importlib import import_module
 from pathlib import Path
 
+import chapter_pages
+import lab_pages
+from assets import write_assets
 from sphinx.cmd.build import main as sphinx
 
 import ds101
@@ -45,8 +48,10 @@ def gather(folder: Path) -> None:
     if leak := next(leaks(ROOT, files), None):
         sys.exit(f"The site would reveal a solution: {leak}. Run `make notebooks`.")
 
+    files |= {name: _prepare(name, content) for name, content in files.items() if name.endswith(".ipynb")}
+
     shutil.rmtree(folder, ignore_errors=True)
-    shutil.copytree(HERE, folder, ignore=shutil.ignore_patterns("build.py", "cli_reference.py", "__pycache__"))
+    shutil.copytree(HERE, folder, ignore=shutil.ignore_patterns("build.py", "node_modules", "__pycache__"))
     index = (HERE / "index.md").read_text(encoding="utf-8")
     (folder / "index.md").write_text(index.replace("<!-- course map -->", _course_menu(files)), encoding="utf-8")
     for name, content in files.items():
@@ -54,6 +59,11 @@ def gather(folder: Path) -> None:
             content = _unlink_repository_files(content.decode(), ROOT / name, set(files)).encode()
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(content)
+
+
+def _prepare(name: str, notebook: bytes) -> bytes:
+    """Adapt a notebook to the site, where its cells can be edited and run."""
+    return (lab_pages if name.startswith("labs/") else chapter_pages).prepare(name, notebook)
 
 
 def _course_menu(files: Iterable[str]) -> str:
@@ -113,6 +123,7 @@ def _api_toctree() -> str:
 def build(target: Path) -> int:
     """Build the site and return Sphinx's exit status. Warnings count as errors."""
     source = target.with_name(f"{target.name}-source")
+    write_assets(target / "_static")
     gather(source)
     return sphinx(["-b", "html", "-q", "--fail-on-warning", "-j", "auto", str(source), str(target)])
 

@@ -5,7 +5,7 @@ from typing import Any
 
 project = "ds101"
 author = "the ds101 authors"
-extensions = ["myst_nb", "sphinx.ext.autodoc", "sphinx.ext.napoleon", "front_page"]
+extensions = ["myst_nb", "sphinx.ext.autodoc", "sphinx.ext.napoleon", "front_page", "shared_scripts"]
 
 default_role = "code"  # Docstrings put code between single backticks, as Markdown does.
 autodoc_member_order = "bysource"
@@ -17,7 +17,7 @@ python_maximum_signature_line_length = 100
 nb_execution_mode = "off"  # The notebooks already contain the outputs of their last build.
 nb_mime_priority_overrides = [("html", "text/html", 0)]
 myst_heading_anchors = 3
-# Citations link to raw HTML anchors, which MyST cannot see. tests/project/test_site.py checks them in the built pages.
+# Citations link to raw HTML anchors, which MyST cannot see. The tests check them in the built pages.
 nitpick_ignore_regex = [("myst", r"source-\w+")]
 
 templates_path = ["templates"]
@@ -25,7 +25,7 @@ html_theme = "furo"
 html_title = "ds101"
 html_static_path = ["static"]
 html_js_files = ["site.js"]
-html_css_files = ["site.css"]
+html_css_files = ["site.css", "python/python.css"]
 html_copy_source = False
 html_show_sphinx = False
 

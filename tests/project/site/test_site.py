@@ -1,26 +1,15 @@
 """The website builds without warnings, its links work, and its widgets work without a kernel."""
 
 import re
-import subprocess
-import sys
-from collections.abc import Iterator
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 import pytest
 from paths import ROOT
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Page
 
 pytestmark = [pytest.mark.notebook, pytest.mark.timeout(300)]
-
-
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    target = tmp_path_factory.mktemp("site") / "site"
-    result = subprocess.run([sys.executable, "docs/site/build.py", target], cwd=ROOT, capture_output=True, text=True)
-    assert (result.returncode, result.stderr) == (0, "")
-    return target
 
 
 class Links(HTMLParser):
@@ -65,13 +54,9 @@ def test_each_module_in_the_api_overview_has_a_page_with_rendered_docstrings(sit
 
 
 @pytest.fixture
-def chapter(site: Path, chromium: str) -> Iterator[Page]:
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        page = browser.new_page()
-        page.goto((site / "course/07-the-cap-theorem.html").as_uri())
-        yield page
-        browser.close()
+def chapter(page: Page, site_url: str) -> Page:
+    page.goto(f"{site_url}course/07-the-cap-theorem.html")
+    return page
 
 
 @pytest.mark.browser

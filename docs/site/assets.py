@@ -1,0 +1,127 @@
+"""Build the files that run Python in the browser: Pyodide, the library, the editor, and their licenses.
+
+`python docs/site/assets.py SITE` refreshes these files and the rest of `_static` in a site that is already built.
+"""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import io
+import json
+import shutil
+import sys
+import sysconfig
+import zipfile
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from downloads import node_modules, program, run, wheels
+
+from autograder.grading.release import bundle, leaks
+from ds101.live import player
+from ds101.widgets import live as widgets
+
+HERE = Path(__file__).parent
+ROOT = HERE.parents[1]
+ESBUILD = (
+    "const [entry, format, modules] = process.argv.slice(1);"
+    "require(modules + '/esbuild').buildSync({entryPoints: [entry], format, nodePaths: [modules], write: false,"
+    " bundle: true, minify: true, logLevel: 'error', external: ['node:*', 'ws'],"
+    " define: {'import.meta.url': 'self.location.href'}}).outputFiles.map((file) => process.stdout.write(file.text))"
+)
+
+
+def write_assets(static: Path) -> None:
+    """Write the assets into a site's `_static` folder."""
+    folder = static / "python"
+    shutil.rmtree(folder / "files", ignore_errors=True)
+    (folder / "files").mkdir(parents=True)
+    manifest = {}
+    for name, content in _runtime_files():
+        # The page unpacks these files itself, so the download is small even if the server compresses nothing. They do
+        # not end in .gz, because some servers would then tell the browser to unpack them first.
+        packed = gzip.compress(content, 6, mtime=0)
+        path = f"files/{name}.{hashlib.sha256(packed).hexdigest()[:12]}.bin"
+        (folder / path).write_bytes(packed)
+        manifest[name] = {"path": path, "size": len(packed)}
+    (folder / "manifest.json").write_text(json.dumps(manifest, indent=1), encoding="utf-8")
+    (static / "editor.js").write_bytes(_bundle_script(HERE / "editor.js", "esm"))
+    (static / "licenses.txt").write_text("\n\n".join(_licenses()), encoding="utf-8")
+
+
+def _runtime_files() -> Iterator[tuple[str, bytes]]:
+    for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
+        yield name, (node_modules() / "pyodide" / name).read_bytes()
+    yield "packages.zip", _archive(_packages())
+    yield "worker.js", _bundle_script(HERE / "sandbox/worker.js", "iife")
+    yield "frame.js", _bundle_script(HERE / "sandbox/frame.js", "iife")
+    # Output frames drop the scripts that come from Python, and run these trusted copies instead.
+    scripts = {
+        ".ds101-player:not([data-live])": player.viewer()[1],
+        ".ds101-player[data-live]": player.viewer(player.MODULES + player.LIVE_MODULES)[1],
+        ".ds101-widget": widgets._script(),
+    }
+    yield "viewers.json", json.dumps(scripts).encode()
+
+
+def _packages() -> dict[str, bytes]:
+    """Return the contents of the browser's site-packages, or exit if they would reveal a solution."""
+    files = {name: content for name, content in bundle(ROOT).items() if name.startswith("ds101/")}
+    if leak := next(leaks(ROOT, files), None):
+        sys.exit(f"The site's copy of the library would reveal a solution: {leak}.")
+    for wheel in wheels():
+        files |= _unzip(wheel)
+    return files
+
+
+def _unzip(path: Path) -> dict[str, bytes]:
+    with zipfile.ZipFile(path) as archive:
+        return {name: archive.read(name) for name in archive.namelist() if not name.endswith("/")}
+
+
+def _archive(files: Mapping[str, bytes]) -> bytes:
+    """Return a reproducible zip archive. It is not compressed, because compressing it as a whole saves more."""
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:
+        for name, content in sorted(files.items()):
+            archive.writestr(zipfile.ZipInfo(name), content)
+    return buffer.getvalue()
+
+
+def _bundle_script(entry: Path, module_format: str) -> bytes:
+    command = [program("node"), "--eval", ESBUILD, entry, module_format, node_modules()]
+    return run(command, f"bundle {entry.name}", HERE)
+
+
+def _licenses() -> Iterator[str]:
+    """Yield the name and license text of each package that the site distributes."""
+
+    def section(title: str, *texts: str) -> str:
+        return "\n\n".join([f"{title}\n{'=' * len(title)}", *(text.strip() for text in texts)])
+
+    modules = node_modules()
+    yield section("ds101", *((ROOT / name).read_text(encoding="utf-8") for name in ("LICENSE", "LICENSE-prose")))
+    for path, package in json.loads((HERE / "package-lock.json").read_bytes())["packages"].items():
+        name = path.removeprefix("node_modules/")
+        if name and "esbuild" not in name and not name.startswith("@types/") and name != "ws":  # These do not ship.
+            texts = [file.read_text(encoding="utf-8") for file in sorted((modules / name).glob("LICENSE*"))]
+            if name == "pyodide":  # Its package has no license file, and DOMPurify has the text of the same license.
+                source = "The source code is available at https://github.com/pyodide/pyodide."
+                texts = [source, (modules / "dompurify/LICENSE-MPL").read_text(encoding="utf-8")]
+            yield section(f"{name} {package['version']} ({package['license']})", *texts)
+    python = Path(sysconfig.get_path("stdlib"), "LICENSE.txt")
+    yield section(
+        "Python, which is part of Pyodide",
+        "The licenses of Python and of the software that it includes are at https://docs.python.org/3/license.html.",
+        python.read_text(encoding="utf-8") if python.is_file() else "",
+    )
+    for wheel in wheels():
+        texts = [content.decode() for name, content in _unzip(wheel).items() if "LICENSE" in name]
+        yield section(" ".join(wheel.name.split("-")[:2]), *texts)
+
+
+if __name__ == "__main__":
+    target = Path(sys.argv[1]).resolve() / "_static"
+    shutil.copytree(HERE / "static", target, dirs_exist_ok=True)
+    write_assets(target)

@@ -1,0 +1,57 @@
+// Downloads and unpacks the files that the worker and the output frames need. assets.py lists them in the manifest.
+
+const STALL_MS = 60_000; // A download fails after this long without any data.
+const unpacked = new Map(); // Files by path. They are kept for restarts, and for a retry after a partial failure.
+let complete;
+
+// Returns the files as blobs by name. `onProgress` receives the number of bytes received and the total.
+export async function download(onProgress) {
+  if (complete) return complete;
+  const controller = new AbortController();
+  let timer;
+  const keepAlive = () => {
+    clearTimeout(timer);
+    timer = setTimeout(() => controller.abort(new Error("the server stopped responding")), STALL_MS);
+  };
+  const get = async (path, cache) => {
+    const response = await fetch(new URL(path, import.meta.url), { cache, signal: controller.signal });
+    if (!response.ok) throw new Error(`the server answered with status ${response.status}`);
+    return response;
+  };
+  try {
+    keepAlive();
+    const entries = Object.entries(await (await get("manifest.json", "no-cache")).json());
+    const total = entries.reduce((sum, [, { size }]) => sum + size, 0);
+    let received = 0;
+    const count = (bytes) => {
+      received += bytes;
+      keepAlive();
+      onProgress(received, total);
+    };
+    const load = async ([name, { path, size }]) => {
+      if (unpacked.has(path)) count(size);
+      else {
+        // A path contains the hash of its file, so a cached copy is current. If it is damaged, it is fetched again.
+        const attempt = async (cache) => unpack(await get(path, cache), count);
+        unpacked.set(path, await attempt("force-cache").catch(() => attempt("reload")));
+      }
+      return [name, unpacked.get(path)];
+    };
+    complete = Object.fromEntries(await Promise.all(entries.map(load)));
+    return complete;
+  } finally {
+    controller.abort();
+    clearTimeout(timer);
+  }
+}
+
+// The checksum of the gzip format detects a truncated or damaged file.
+function unpack(response, count) {
+  const meter = new TransformStream({
+    transform(chunk, stream) {
+      count(chunk.length);
+      stream.enqueue(chunk);
+    },
+  });
+  return new Response(response.body.pipeThrough(meter).pipeThrough(new DecompressionStream("gzip"))).blob();
+}
