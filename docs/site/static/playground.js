@@ -222,4 +222,4 @@ addEventListener("beforeunload", (event) => drafts.hasUnsaved() && event.prevent
 
 open(drafts.all()[0] ?? examples[0]);
 await openFragment();
-byId("playground").hidden = false;
+byId("workspace").hidden = false;
