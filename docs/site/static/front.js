@@ -68,11 +68,12 @@ async function simulate() {
       if (requested === faults) [run, applied] = [result, requested];
     }
   } catch (error) {
-    console.error(error);
     python?.stop();
     python = undefined;
     reset();
-    parts.status.textContent = "Python could not run, so this is still the recording. Click a node to try again.";
+    parts.status.replaceChildren(
+      Object.assign(document.createElement("p"), { role: "alert", textContent: error.message }),
+    );
   }
   isSimulating = false;
   draw();
@@ -135,7 +136,11 @@ function draw() {
   const [, method, ...args] = faults.at(-1) ?? [];
   write(parts.call, method ? `world.${method}(${args.map((arg) => JSON.stringify(arg)).join(", ")})` : "");
   if (!isWaiting) write(parts.story, story(states));
-  else if (!python) write(parts.story, "Your fault will take effect as soon as Python has loaded.");
+  else if (!python)
+    write(
+      parts.story,
+      `${method === "crash" ? `${args[0]} will crash` : "The run will continue"} as soon as Python has loaded.`,
+    );
   root.classList.toggle("live", applied.length > 0);
   write(parts.mode, applied.length ? "Live in Python" : "Recording");
   write(parts.clock, `${time.toFixed(0)} ms`);

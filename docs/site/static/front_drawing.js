@@ -1,10 +1,10 @@
 // Draws one moment of a run that front_election.py has recorded. Times are in simulated milliseconds.
 
 const WIDTH = 400,
-  HEIGHT = 300; // The ring's coordinate system, which is scaled to fit the page.
-const NODE_RADIUS = 33;
+  HEIGHT = 310; // The ring's coordinate system, which is scaled to fit the page.
+const NODE_RADIUS = 35;
 const LOSS_MS = 1.2; // How long a lost message stays visible.
-const PIXELS_PER_MS = 8;
+const PIXELS_PER_MS = 13;
 
 export function stateAt(run, name, time) {
   const state = run.nodes[name].findLast(({ at }) => at <= time);
@@ -15,7 +15,14 @@ export function stateAt(run, name, time) {
 // Returns the messages that are visible at some point between two times.
 export function messagesBetween(run, start, end) {
   return run.messages
-    .map(([type, from, to, sent, ended, lost]) => ({ type, from, to, sent, lost, ended: lost ? sent + LOSS_MS : ended }))
+    .map(([type, from, to, sent, ended, lost]) => ({
+      type,
+      from,
+      to,
+      sent,
+      lost,
+      ended: lost ? sent + LOSS_MS : ended,
+    }))
     .filter(({ sent, ended }) => sent <= end && ended > start);
 }
 
@@ -39,7 +46,7 @@ export class Ring {
     this.buttons = {};
     for (const [index, name] of names.entries()) {
       const angle = (2 * Math.PI * (index + 1)) / names.length;
-      const place = { x: WIDTH / 2 + 138 * Math.sin(angle), y: 161 - 114 * Math.cos(angle) };
+      const place = { x: WIDTH / 2 + 138 * Math.sin(angle), y: 166 - 115 * Math.cos(angle) };
       const button = Object.assign(document.createElement("button"), { type: "button", onclick: () => onClick(name) });
       button.append(name, document.createElement("small"));
       Object.assign(button.style, { left: `${(100 * place.x) / WIDTH}%`, top: `${(100 * place.y) / HEIGHT}%` });
@@ -53,7 +60,8 @@ export class Ring {
     const shapes = [];
     for (const [index, a] of states.entries()) {
       for (const b of states.slice(index + 1)) {
-        const condition = side.includes(a.name) !== side.includes(b.name) ? "cut" : a.crashed || b.crashed ? "down" : "";
+        const condition =
+          side.includes(a.name) !== side.includes(b.name) ? "cut" : a.crashed || b.crashed ? "down" : "";
         shapes.push(line(`link ${condition}`, this.places[a.name], this.places[b.name]));
       }
       if (a.timer !== null) shapes.push(this.timeout(a.name, (time - a.timer) / run.timeout));
@@ -90,7 +98,10 @@ export class Ring {
     const at = (part) => between(a, b, hidden + (1 - 2 * hidden) * Math.max(0, part));
     if (lost && progress > 0.6) return [cross(at(0.6), 5)];
     const { x, y } = at(progress);
-    return [line(`trail ${type}`, at(progress - 0.16), { x, y }), shape("circle", `dot ${type}`, { cx: x, cy: y, r: 5.5 })];
+    return [
+      line(`trail ${type}`, at(progress - 0.16), { x, y }),
+      shape("circle", `dot ${type}`, { cx: x, cy: y, r: 5.5 }),
+    ];
   }
 }
 
