@@ -21,6 +21,9 @@ DARK = {
     "t0": "#7cb7ff", "t1": "#d9a6f5", "t2": "#76dd9b", "t3": "#ffb86b",
     "t4": "#62dbe0", "t5": "#ff9cc7", "t6": "#d3dd6e", "t7": "#b7c2cd",
 }  # fmt: skip
+# Only animations highlight roles. "role" is the color of the badge and "glow" is the background of the node.
+ANIMATION_LIGHT = {**LIGHT, "role": "#8a5a00", "glow": "#fff4d1"}
+ANIMATION_DARK = {**DARK, "role": "#f2c14e", "glow": "#352b12"}
 
 
 def variables(colors: dict[str, str]) -> str:

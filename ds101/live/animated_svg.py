@@ -15,25 +15,31 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from html import escape
+from itertools import combinations
 from math import cos, pi, sin
 from statistics import median
+from typing import NamedTuple
 
-from ds101.draw.style import DARK, LIGHT, TYPES, variables
+from ds101.draw.style import ANIMATION_DARK, ANIMATION_LIGHT, TYPES, variables
+from ds101.draw.text_format import fit, plain, text_width
 from ds101.errors import Mistake
 from ds101.event import Event, Events, base_name
-from ds101.live.trace_columns import HIDDEN_KINDS, default_fields, values_of
+from ds101.live.trace_columns import HIDDEN_KINDS, default_fields, roles_of, values_of
 from ds101.units import Seconds
 
 Point = tuple[float, float]
 WIDTH, HEIGHT, RADIUS = 640, 400, 138
 MAX_IDLE, MIN_FLIGHT, LOSS_DURATION, END_PAUSE = 0.6, 0.35, 0.7, 2.0  # Seconds of playback time.
 HIDDEN_FRACTION = 0.16  # The fraction of a link that is hidden behind the node at each end.
+MIN_BOX_WIDTH, MAX_BOX_WIDTH = 40, 150
 MAX_MESSAGES = 400  # Each message adds about 300 bytes.
 DOWN = {"crash": "crashed", "error": "crashed", "pause": "paused", "start": "", "restart": "", "resume": ""}
 STYLE = (
     "text{{font:12px system-ui,sans-serif;fill:var(--ink);text-anchor:middle}}.name{{font-size:14px;font-weight:600}}"
     ".box{{fill:var(--node);stroke:var(--lane)}}.down{{fill:var(--wall);stroke:var(--bad);stroke-dasharray:4 3}}"
     ".link{{stroke:var(--edge)}}.lost{{fill:var(--bad);font-weight:700;font-size:16px}}.legend{{text-anchor:start}}"
+    ".special{{fill:var(--glow);stroke:var(--role);stroke-width:2.6}}.role{{fill:var(--role);font-weight:700}}"
+    ".cut{{stroke:var(--bad);stroke-dasharray:2 6;stroke-width:1.5}}.side{{fill:var(--bad);font-weight:700}}"
     "svg{{{light}}}@media(prefers-color-scheme:dark){{svg{{{dark}}}}}"
     "@media(prefers-reduced-motion:reduce){{.moves{{display:none}}}}"
 )
@@ -59,7 +65,7 @@ def animated_svg(trace: Events, *, fields: Sequence[str] | None = None, slow: fl
             f"The trace has {len(animation.flights)} messages, but an animation can show at most {MAX_MESSAGES}. "
             "Select a part of it, as in trace.filter(after=0.1, before=0.2).svg(animated=True)."
         )
-    style = STYLE.format(light=variables(LIGHT), dark=variables(DARK))
+    style = STYLE.format(light=variables(ANIMATION_LIGHT), dark=variables(ANIMATION_DARK))
     title = f"An animation of {len(animation.places)} nodes exchanging {len(animation.flights)} messages."
     return "".join(
         [
@@ -76,6 +82,15 @@ def animated_svg(trace: Events, *, fields: Sequence[str] | None = None, slow: fl
             "</svg>",
         ]
     )
+
+
+class _State(NamedTuple):
+    """What a node's box shows from the playback time `begin` on."""
+
+    begin: Seconds
+    lines: tuple[str, ...] = ()
+    down: str = ""
+    role: str = ""
 
 
 class _Animation:
@@ -110,11 +125,25 @@ class _Animation:
         return when
 
     def links(self) -> Iterator[str]:
-        names = list(self.places)
-        for number, name in enumerate(names):
-            for other in names[number + 1 :]:
-                (x1, y1), (x2, y2) = self.places[name], self.places[other]
-                yield f'<line class="link" x1="{x1:.0f}" y1="{y1:.0f}" x2="{x2:.0f}" y2="{y2:.0f}"/>'
+        """Yield the links that carry a message, and mark them while a partition cuts them."""
+        links = sorted({tuple(sorted(map(base_name, (end.src, end.dst)))) for _, end in self.flights})
+        for a, b in links:
+            (x1, y1), (x2, y2) = self.places[a], self.places[b]
+            ends = f'x1="{x1:.0f}" y1="{y1:.0f}" x2="{x2:.0f}" y2="{y2:.0f}"'
+            yield f'<line class="link" {ends}/>'
+            for begin, end, sides in self._partitions():
+                if a in sides and b in sides and sides[a] != sides[b]:
+                    yield f'<line class="cut" {ends}{self._visible_between(begin, end)}</line>'
+
+    def _partitions(self) -> Iterator[tuple[Seconds, Seconds, dict[str, str]]]:
+        """Yield the start and end of each partition, and the letter of each node's side."""
+        healed = {event.body.get("fault"): self.when[event.id] for event in self.events if event.kind == "heal"}
+        for event in self.events:
+            if event.kind == "partition":
+                sides = {
+                    name: chr(65 + number % 26) for number, side in enumerate(event.body["sides"]) for name in side
+                }
+                yield self.when[event.id], healed.get(event.body.get("fault"), self.length), sides
 
     def messages(self) -> Iterator[str]:
         for sent, end in self.flights:
@@ -138,47 +167,55 @@ class _Animation:
             )
 
     def nodes(self) -> Iterator[str]:
-        """Yield a group for each successive state of each node."""
+        """Yield a group for each successive state of each node, and its side in each partition."""
+        states = {name: self._states(name) for name in self.places}
+        lines = [line for history in states.values() for state in history for line in state.lines]
+        wanted = max(
+            [72, *(text_width(line, 12) for line in lines), *(text_width(name, 14, "bold") for name in states)]
+        )
+        width = min(wanted + 16, self._width_limit())
         for name, (x, y) in self.places.items():
-            states = self._states(name)
-            for (begin, lines, down), (end, *_) in zip(states, [*states[1:], (self.length, (), "")], strict=True):
-                height = 26 + 15 * len(lines)
-                labels = "".join(
-                    f'<text x="{x:.0f}" y="{y + 18 + 15 * row:.0f}">{escape(line)}</text>'
-                    for row, line in enumerate(lines)
-                )
-                box = f'class="{"down" if down else "box"}" x="{x - 44:.0f}" y="{y - 17:.0f}"'
-                yield (
-                    f"<g{self._visible_between(begin, end)}"
-                    f'<rect {box} width="88" height="{height}" rx="7"/>'
-                    f'<text class="name" x="{x:.0f}" y="{y + 2:.0f}">{escape(name)}</text>{labels}</g>'
-                )
+            for state, following in zip(states[name], [*states[name][1:], _State(self.length)], strict=True):
+                yield f"<g{self._visible_between(state.begin, following.begin)}{_box(name, state, (x, y), width)}</g>"
+            for begin, end, sides in self._partitions():
+                if name in sides:
+                    position = f'x="{x - width / 2 - 9:.0f}" y="{y + 2:.0f}"'
+                    yield f'<text class="side" {position}{self._visible_between(begin, end)}{sides[name]}</text>'
 
-    def _states(self, name: str) -> list[tuple[Seconds, tuple[str, ...], str]]:
-        """Return a node's successive states, each with its start time, its lines of text and its fault condition."""
-        states: list[tuple[Seconds, tuple[str, ...], str]] = [(0.0, (), "")]
+    def _width_limit(self) -> float:
+        rows = 30 + 15 * max(1, len(self.fields))
+        gaps = [abs(a[0] - b[0]) for a, b in combinations(self.places.values(), 2) if abs(a[1] - b[1]) < rows]
+        return max(MIN_BOX_WIDTH, min([MAX_BOX_WIDTH, *(gap - 18 for gap in gaps)]))
+
+    def _states(self, name: str) -> list[_State]:
+        """Return a node's successive states."""
+        states = [_State(0.0)]
         values: dict[str, str] = {}
+        roles: dict[str, str] = {}
         down = ""
         for event in self.events:
             if event.node != name or event.kind not in ("change", *DOWN):
                 continue
             if event.kind == "change":
                 values |= values_of(event.body, self.fields)
+                roles |= roles_of(event, self.fields)
             else:
                 down = DOWN[event.kind]
             lines = (down,) if down else tuple(f"{field} {value}" for field, value in values.items())
-            if lines != states[-1][1]:
-                states.append((self.when[event.id], lines, down))
+            role = "" if down == "crashed" else next(filter(None, roles.values()), "")
+            state = _State(self.when[event.id], lines, down, role)
+            if state[1:] != states[-1][1:]:
+                states.append(state)
         return [
             state
             for state, following in zip(states, [*states[1:], None], strict=True)
-            if following is None or following[0] > state[0]
+            if following is None or following.begin > state.begin
         ]
 
     def legend(self) -> Iterator[str]:
         for number, name in enumerate(self.types[:TYPES]):
             yield f'<circle cx="20" cy="{22 + 20 * number}" r="6" fill="var(--t{number})"/>'
-            yield f'<text class="legend" x="32" y="{26 + 20 * number}">{escape(name)}</text>'
+            yield f'<text class="legend" x="32" y="{26 + 20 * number}">{escape(fit(plain(name), 130, 12))}</text>'
 
     @property
     def _loop(self) -> str:
@@ -201,6 +238,22 @@ class _Animation:
         return f' opacity="{values[0]}"><animate attributeName="opacity" calcMode="discrete" {changes}/>'
 
 
+def _box(name: str, state: _State, center: Point, width: float) -> str:
+    """Return the markup for a node in one state, with its text shortened to fit."""
+    (x, y), room = center, width - 8
+    name = plain(name)
+    if text_width(name, 14, "bold") > room:  # The end of a name usually distinguishes it from the others.
+        name = fit(name, room - text_width(name[-2:], 14, "bold"), 14, "bold") + name[-2:]
+    texts = [("name", 2, name), *(("", 18 + 15 * row, fit(line, room, 12)) for row, line in enumerate(state.lines))]
+    if state.role:
+        texts.append(("role", -23, fit(f"★ {state.role}", width + 16, 12, "bold")))
+    css_class = "down" if state.down else "special" if state.role else "box"
+    size = f'width="{width:.0f}" height="{26 + 15 * len(state.lines)}"'
+    return f'<rect class="{css_class}" x="{x - width / 2:.0f}" y="{y - 17:.0f}" {size} rx="7"/>' + "".join(
+        f'<text class="{style}" x="{x:.0f}" y="{y + dy:.0f}">{escape(text)}</text>' for style, dy, text in texts
+    )
+
+
 def _default_slowdown(flights: Sequence[tuple[Event, Event]]) -> float:
     """Return the slowdown factor at which the median message takes one second."""
     latencies = [end.at - sent.at for sent, end in flights if end.kind == "deliver" and end.at > sent.at]
@@ -209,7 +262,7 @@ def _default_slowdown(flights: Sequence[tuple[Event, Event]]) -> float:
 
 def _on_circle(number: int, count: int) -> Point:
     angle = 2 * pi * number / count - pi / 2
-    return WIDTH / 2 + 1.3 * RADIUS * cos(angle), HEIGHT / 2 + RADIUS * sin(angle) - 6
+    return WIDTH / 2 + (1.3 if count <= 6 else 1.9) * RADIUS * cos(angle), HEIGHT / 2 + RADIUS * sin(angle) - 6
 
 
 def _between(a: Point, b: Point, fraction: float) -> Point:

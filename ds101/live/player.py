@@ -12,14 +12,20 @@ from html import escape
 from pathlib import Path
 
 from ds101.draw import as_text, spacetime
-from ds101.draw.style import DARK, LIGHT, variables
+from ds101.draw.style import ANIMATION_DARK, ANIMATION_LIGHT, ROOT, variables
 from ds101.event import Events
 from ds101.live.trace_columns import tape
 
-CSS_CLASS = re.compile(r"\.(d-[a-z]\w*)")
+CSS_CLASS = re.compile(r"(?<![-\w])d-[a-z]\w*")
+TOOLTIP = re.compile(r"<g><title>[^<]*</title>(.*)</g>")  # Each shape is on a line of its own.
+DESCRIPTION = re.compile(r"<desc>[^<]*</desc>")
+FALLBACK_COLOR = re.compile(r"\b(fill|stroke|color):#\w+;(?=\1:var)")
+COLOR_VARIABLE = re.compile(r"(--d-\w+):#\w+;")
+# This matches a string, or else optional white space. The viewer has no regular expressions or nested templates.
+SPACING = re.compile(r"""("(?:\\.|[^"\\])*"|`[^`]*`)|\s*([=,;:?{}()<>*/|&\[\]]|(?<= )[-+](?= \w))\s*""")
 WEB = Path(__file__).with_name("web")
-MODULES = ("keep.js", "model.js", "ring.js", "lanes.js", "view.js")
-LIVE_MODULES = ("live.js",)  # Only a live view needs these.
+MODULES = ("keep.js", "model.js", "pen.js", "layout.js", "ring.js", "lanes.js", "view.js")
+LIVE_MODULES = ("actions.js", "live.js")  # Only a live view needs these.
 # The viewer is saved with every run, so it is compressed to a third of its size and unpacked by the browser.
 LOADER = (
     '(async () => {const script = document.createElement("script"), bytes = Uint8Array.from(atob("%s"), '
@@ -62,9 +68,7 @@ class Player:
         data = json.dumps(
             {**tape(self._trace, self._fields), "slow": self._slow, "fromEnd": self._from_end}, separators=(",", ":")
         )
-        picture = base64.b64encode(
-            _without_unused_rules(spacetime(self._trace, last=FALLBACK_MESSAGES)).encode()
-        ).decode()
+        picture = base64.b64encode(_compact(spacetime(self._trace, last=FALLBACK_MESSAGES)).encode()).decode()
         alt_text = escape(as_text(self._trace, at_most=FALLBACK_MESSAGES), quote=True)
         version, loader = viewer(MODULES + LIVE_MODULES if live else MODULES)
         link = f' data-live="{live}"' if live else ""
@@ -78,24 +82,30 @@ class Player:
 @cache
 def viewer(names: tuple[str, ...] = MODULES) -> tuple[str, str]:
     """Return the viewer's version and its loader script, which starts every player of that version on the page."""
-    modules = "\n".join(map(module, names))
-    rules = " ".join((WEB / "view.css").read_text(encoding="utf-8").split())
-    style = f":host{{{variables(LIGHT)}}}:host(.dark){{{variables(DARK)}}}{rules}"
+    modules = "\n".join(_minified(module(name)) if name in MODULES else module(name) for name in names)
+    rules = re.sub(r"\s*([{};:,])\s+", r"\1", (WEB / "view.css").read_text(encoding="utf-8"))
+    style = f":host{{{variables(ANIMATION_LIGHT)}}}:host(.dark){{{variables(ANIMATION_DARK)}}}{rules}"
     body = f"const STYLE = {json.dumps(style)};\n{modules}"
     version = f"v{zlib.crc32(body.encode()):08x}"
     return version, LOADER % _packed(f"(() => {{\n{body}\nstartPlayers({version!r});\n}})();")
 
 
-def _without_unused_rules(svg: str) -> str:
-    """Remove the CSS rules that an SVG does not use, which halves its size."""
-    head, begin, rest = svg.partition("<style>")
+def _compact(svg: str) -> str:
+    """Remove what an SVG does not need inside an `img` element, which is more than half of it."""
+    head, begin, rest = TOOLTIP.sub(r"\1", DESCRIPTION.sub("", svg)).partition("<style>")
     rules, end, body = rest.partition("</style>")
-    kept = [
-        rule
-        for rule in rules.splitlines()
-        if not (classes := CSS_CLASS.findall(rule)) or any(name in body for name in classes)
-    ]
-    return head + begin + "\n".join(kept) + end + body
+    used = set(CSS_CLASS.findall(body))
+    kept = "".join(
+        rule for rule in rules.splitlines() if not (classes := CSS_CLASS.findall(rule)) or used.intersection(classes)
+    )
+    kept = FALLBACK_COLOR.sub("", kept).replace(f".{ROOT} ", "")
+    kept = COLOR_VARIABLE.sub(lambda match: match[0] if f"var({match[1]})" in kept else "", kept)
+    return (head + begin + kept + end + body).replace("\n", "")
+
+
+def _minified(script: str) -> str:
+    """Remove the white space around punctuation, and the separators before closing brackets."""
+    return SPACING.sub(lambda match: match[1] or match[2], re.sub(r"[,;]\n(?=[})\]])", "", script))
 
 
 def _packed(text: str) -> str:

@@ -13,12 +13,14 @@ This form is called a *tape*.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ds101.draw.text_format import plain, truncate
 from ds101.event import Event, Events, base_name
+from ds101.live.roles import role_of
 
 MAX_EVENTS = 20_000
 PREFERRED_FIELDS = (
@@ -28,8 +30,9 @@ PREFERRED_FIELDS = (
     "state",
     "value",
 )  # These attributes are shown by default if a node has them.
-MAX_VALUE_LENGTH = 14  # The longest value that fits inside a node.
+SHORT_VALUE_LENGTH = 14  # Longer values may have to be shortened to fit inside a node.
 MAX_TEXT_LENGTH = 60
+ENUM_MEMBER = re.compile(r"^<\w+\.(\w+): .*>$")
 STRING_COLUMNS = ("kind", "node", "src", "dst", "type", "text")
 STATE_KINDS = ("start", "restart", "crash", "pause", "resume", "change")  # These events determine a node's state.
 HIDDEN_KINDS = ("set", "cancel", "skew")  # The viewer does not show these events.
@@ -83,11 +86,10 @@ class TapeWriter:
 
     def rows(self, discarded: int = 0, first: int = 0) -> dict[str, Any]:
         """Encode the rows from `first` on, along with metadata. `discarded` counts events that the trace dropped."""
-        chosen = tuple(self.fields) if self.fields is not None else default_fields(self.events)
+        chosen = self._fields_for(self.events)
         tables: dict[str, dict[str, int]] = {name: {} for name in STRING_COLUMNS}
         columns: dict[str, list[int]] = {name: [] for name in (*STRING_COLUMNS, "at", "cause")}
         previous_at = _microseconds(self.events[first - 1]) if first else 0
-        values: list[tuple[int, dict[str, str]]] = []
         for row, event in enumerate(self.events[first:], start=first):
             at = _microseconds(event)
             columns["at"].append(at - previous_at)
@@ -97,8 +99,13 @@ class TapeWriter:
             for name, string in {**strings, "type": event.type, "text": _text(event)}.items():
                 table = tables[name]
                 columns[name].append(table.setdefault(string, len(table)))
-            if event.kind == "change" and (shown := values_of(event.body, chosen)):
-                values.append((row, shown))
+        # If the default fields have changed since the earlier rows were sent, the viewer needs their whole history.
+        since = first if set(chosen) == set(self._fields_for(self.events[:first])) else 0
+        values = [
+            (row, shown, roles_of(event, chosen))
+            for row, event in enumerate(self.events[since:], start=since)
+            if event.kind == "change" and (shown := values_of(event.body, chosen))
+        ]
         return {
             "nodes": [*self.nodes, *sorted(self._clients.difference(self.nodes))],
             "clients": sorted(self._clients),
@@ -107,23 +114,28 @@ class TapeWriter:
             "tables": {name: list(table) for name, table in tables.items()},
             "cols": columns,
             "values": values,
+            "valuesSince": since,
             "cuts": list(self._partitions.values()),
         }
 
+    def _fields_for(self, events: Sequence[Event]) -> tuple[str, ...]:
+        return tuple(self.fields) if self.fields is not None else default_fields(events)
+
 
 def default_fields(events: Sequence[Event]) -> tuple[str, ...]:
-    """Choose up to two attributes with short values, preferring common names and then those that change most often."""
+    """Choose up to two attributes, preferring a role, short values, common names, and frequent changes."""
     change_counts: Counter[str] = Counter()
-    too_long = set()
+    values = set()
     for event in events:
         if event.kind == "change":
-            for name, value in event.body.items():
-                change_counts[name] += 1
-                if len(_latest(value)) > MAX_VALUE_LENGTH:
-                    too_long.add(name)
-    preferred = [name for name in PREFERRED_FIELDS if name in change_counts and name not in too_long]
-    others = [name for name, _ in change_counts.most_common() if name not in too_long and name not in preferred]
-    return tuple([*preferred, *others][:2])
+            change_counts.update(event.body.keys())
+            values.update((event.node, name, _latest(value)) for name, value in event.body.items())
+    long = {name for _, name, value in values if len(value) > SHORT_VALUE_LENGTH}
+    roles = {name for node, name, value in values if role_of(node, name, value)}
+    names = [name for name in PREFERRED_FIELDS if name in change_counts]
+    names += [name for name, _ in change_counts.most_common() if name not in names]
+    role = next((name for name in names if name in roles), None)
+    return tuple(sorted(names, key=lambda name: (name != role, name in long))[:2])
 
 
 def _microseconds(event: Event) -> int:
@@ -132,7 +144,13 @@ def _microseconds(event: Event) -> int:
 
 def values_of(body: Mapping[str, Any], fields: Sequence[str]) -> dict[str, str]:
     """Return the new values of the given fields in a `change` event, as short strings."""
-    return {name: truncate(plain(_latest(body[name])).strip("'"), MAX_TEXT_LENGTH) for name in fields if name in body}
+    texts = {name: ENUM_MEMBER.sub(r"\1", plain(_latest(body[name]))) for name in fields if name in body}
+    return {name: truncate(text.strip("'"), MAX_TEXT_LENGTH) for name, text in texts.items()}
+
+
+def roles_of(event: Event, fields: Sequence[str]) -> dict[str, str]:
+    """Return the role that each of the given fields in a `change` event gives its node, which may be empty."""
+    return {name: role_of(event.node, name, _latest(event.body[name])) for name in fields if name in event.body}
 
 
 def _latest(value: Any) -> str:
@@ -143,7 +161,9 @@ def _latest(value: Any) -> str:
 
 def _text(event: Event) -> str:
     """Describe a message's fields, or the details of any other event."""
-    if event.kind in ("change", "partition", "heal"):
+    if event.kind == "change":  # The viewer shows the new values instead.
+        return ""
+    if event.kind in ("partition", "heal"):
         return truncate(plain(event.detail), MAX_TEXT_LENGTH)
     fields = [f"{name} {plain(str(value))}" for name, value in event.body.items() if name not in ("op", "fault")]
     return truncate(", ".join(fields) or plain(event.detail), MAX_TEXT_LENGTH)

@@ -52,6 +52,7 @@ class Run {
       for (const name of STRING_COLUMNS) this[name].push(tables[name][cols[name][index]]);
       if (STEPS.has(this.kind[row])) this.steps.push(row);
     });
+    if (!tape.valuesSince) this.changes = [];
     this.changes.push(...values);
     this.types.push(...tables.type.filter((type) => type && !this.types.includes(type)));
   }
@@ -130,6 +131,9 @@ class Run {
   findStates() {
     this.conditions = {};
     this.values = {};
+    this.phases = {}; // The stretches of each lane, as [start, condition or "role"].
+    this.longestLine = "";
+    this.mostLines = 1;
     this.cuts = this.tape.cuts.map(([row, healed, sides, oneWay]) => ({
       row,
       sides,
@@ -146,10 +150,22 @@ class Run {
         node = this.node[row];
       if (kind in CONDITIONS && this.conditions[node]) this.conditions[node].push([this.shown[row], CONDITIONS[kind]]);
     }
-    for (const [row, changed] of this.changes) {
+    for (const [row, changed, changedRoles] of this.changes) {
       const history = this.values[this.node[row]];
-      if (history)
-        history.push([this.shown[row], { ...(history.length ? history[history.length - 1][1] : {}), ...changed }]);
+      if (!history) continue;
+      const [, before, roles] = history.at(-1) || [],
+        values = { ...before, ...changed };
+      history.push([this.shown[row], values, { ...roles, ...changedRoles }]);
+      this.mostLines = Math.max(this.mostLines, Object.keys(values).length);
+      for (const line of Object.entries(changed).map((entry) => entry.join(" ")))
+        if (line.length > this.longestLine.length) this.longestLine = line;
+    }
+    for (const name of this.names) {
+      const times = [0, ...[...this.conditions[name], ...this.values[name]].map(([shown]) => shown)];
+      this.phases[name] = times
+        .sort((a, b) => a - b)
+        .map((time) => [time, this.conditionOf(name, time) || (this.roleOf(name, time) && "role")])
+        .filter(([, phase], number, all) => phase !== all[number - 1]?.[1]);
     }
   }
 
@@ -159,15 +175,44 @@ class Run {
   }
 
   conditionOf(node, time) {
-    const history = this.conditions[node] || [],
-      index = latest(history, time, (entry) => entry[0]);
-    return index < 0 ? "" : history[index][1];
+    return entryAt(this.conditions[node], time)[1] || "";
   }
 
   valuesOf(node, time) {
-    const history = this.values[node] || [],
-      index = latest(history, time, (entry) => entry[0]);
-    return index < 0 ? {} : history[index][1];
+    return entryAt(this.values[node], time)[1] || {};
+  }
+
+  // Returns the special role that a node believes it has, such as "leader". A crashed node has none.
+  roleOf(node, time) {
+    const roles = Object.values(entryAt(this.values[node], time)[2] || {});
+    return (this.conditionOf(node, time) !== "crashed" && roles.find(Boolean)) || "";
+  }
+
+  // Returns the links that have carried a message or were cut individually, each as [node, node, time of last use].
+  linksAt(time) {
+    const links = new Map(),
+      add = (ends, used) => {
+        const key = ends.sort().join();
+        if (!(links.get(key)?.[2] > used)) links.set(key, [...ends, used]);
+      };
+    for (const { from, to, begin, end } of this.flights) if (begin <= time && from !== to) add([from, to], end);
+    for (const { sides } of this.cutsAt(time)) if (sides.flat().length === 2) add(sides.flat(), time);
+    return [...links.values()];
+  }
+
+  cutsAt(time) {
+    return this.cuts.filter(({ begin, end }) => begin <= time && time < end);
+  }
+
+  // Returns the groups of participants that are on the same side of every current partition.
+  sidesAt(time) {
+    const cuts = this.cutsAt(time),
+      groups = {};
+    for (const name of this.names) {
+      const key = cuts.map(({ sides }) => sides.findIndex((side) => side.includes(name)));
+      if (key.some((side) => side >= 0)) groups[key] = [...(groups[key] || []), name];
+    }
+    return Object.values(groups);
   }
 
   inFlightAt(time) {
@@ -175,10 +220,18 @@ class Run {
   }
 
   isCut(a, b, time) {
-    return this.cuts.some(({ begin, end, sides, oneWay }) => {
+    return this.cutsAt(time).some(({ sides, oneWay }) => {
       const [from, to] = [a, b].map((name) => sides.findIndex((side) => side.includes(name)));
-      return begin <= time && time < end && from >= 0 && to >= 0 && (oneWay ? from < to : from !== to);
+      return from >= 0 && to >= 0 && (oneWay ? from < to : from !== to);
     });
+  }
+
+  describeNode(name, time) {
+    const condition = this.conditionOf(name, time),
+      role = this.roleOf(name, time);
+    const values = condition === "crashed" ? [] : Object.entries(this.valuesOf(name, time));
+    const parts = [name, condition || "running", ...values.map((entry) => entry.join(" ")), role && `role: ${role}`];
+    return parts.filter(Boolean).join(", ");
   }
 
   // Describes a step for the status line and for screen readers.
@@ -206,6 +259,11 @@ class Run {
     };
     return at + (descriptions[this.kind[row]] || `${this.node[row]} ${this.kind[row]}${text}`);
   }
+}
+
+// Returns the last entry of a history at or before a time, or an empty entry.
+function entryAt(history = [], time) {
+  return history[latest(history, time, (entry) => entry[0])] || [];
 }
 
 // Returns the index of the last item at or before a time, or -1 if there is none.

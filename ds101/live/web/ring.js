@@ -1,8 +1,9 @@
-// Draws the ring: the nodes in a circle, the links between them, and the messages in flight.
+// Draws the ring: the nodes, the links that they have used, the sides of a partition, and the messages in flight.
 
-const MAX_LABELS = 6;
-const HIDDEN_FRACTION = 0.14; // The part of a link that is hidden behind the node at each end.
+const MAX_LABELS = 24; // Messages are labeled only if at most this many are in flight.
 const VISIBLE_FRACTION = 0.25; // The part of a message's path that the sender or the receiver can see.
+const LOST_AT = 0.6; // The part of its path that a lost message covers.
+const LINK_FADE = 6; // An idle link fades over this many seconds of playback.
 
 // Returns whether a message is visible from the current viewpoint. A node sees only what it sends and receives.
 function isVisible(view, flight, progress) {
@@ -13,151 +14,110 @@ function isVisible(view, flight, progress) {
   );
 }
 
-// Positions the nodes in a circle with the first at the top, and each client next to the node it talks to most.
-function layOutRing(view, { x, y, w, h }) {
-  const { names, tape, flights } = view.run,
-    clients = new Set(tape.clients);
-  const nodes = names.filter((name) => !clients.has(name));
-  const middle = { x: x + w / 2, y: y + h / 2 },
-    places = {},
-    clientCounts = {};
-  const radius = Math.min(w, h) / 2 - (clients.size ? 78 : 46);
-  nodes.forEach((name, number) => {
-    const angle = (2 * Math.PI * number) / nodes.length - Math.PI / 2;
-    places[name] = { x: middle.x + radius * Math.cos(angle), y: middle.y + radius * Math.sin(angle), angle };
-  });
-  for (const name of names.filter((candidate) => clients.has(candidate))) {
-    const peers = {};
-    for (const flight of flights)
-      if (flight.from === name || flight.to === name) {
-        const peer = flight.from === name ? flight.to : flight.from;
-        peers[peer] = (peers[peer] || 0) + 1;
-      }
-    const peer = Object.keys(peers).sort((a, b) => peers[b] - peers[a])[0];
-    const rank = (clientCounts[peer] || 0) + 1;
-    clientCounts[peer] = rank;
-    const angle = (places[peer] ? places[peer].angle : -Math.PI / 2) + 0.34 * (rank % 2 ? -rank : rank - 1);
-    places[name] = {
-      x: middle.x + (radius + 56) * Math.cos(angle),
-      y: middle.y + (radius + 46) * Math.sin(angle),
-      angle,
-      isClient: true,
-    };
-  }
-  return places;
+// Returns the point just outside a box on the way to another. A message to oneself passes along the bottom edge.
+function exitPoint(box, toward, sign) {
+  if (box === toward) return { x: box.x + sign * 16, y: box.y + box.height / 2 + 7 };
+  const part = (size, distance) => (size / 2 + 7) / Math.abs(distance);
+  return between(box, toward, Math.min(0.5, part(box.width, toward.x - box.x), part(box.height, toward.y - box.y)));
 }
 
-function drawRing(view, ctx, area) {
-  view.positions = layOutRing(view, area);
-  const places = view.positions,
-    { run, time } = view,
-    inFlight = run.inFlightAt(time),
-    names = Object.keys(places);
-  const line = (from, to, color, dash, width) => {
-    ctx.beginPath();
-    ctx.setLineDash(dash);
-    ctx.strokeStyle = view.color(color);
-    ctx.lineWidth = width;
-    ctx.moveTo(from.x, from.y);
-    ctx.lineTo(to.x, to.y);
-    ctx.stroke();
-    ctx.setLineDash([]);
-  };
-  const used = new Set(inFlight.map(({ from, to }) => [from, to].sort().join()));
-  for (const [index, a] of names.entries())
-    for (const b of names.slice(index + 1)) {
-      if (places[a].isClient || places[b].isClient) continue;
-      const cut = !view.viewpoint && (run.isCut(a, b, time) || run.isCut(b, a, time));
-      if (cut) line(places[a], places[b], "--bad", [3, 5], 1.4);
-      else if (names.length < 8 || used.has([a, b].sort().join())) line(places[a], places[b], "--edge", [], 1);
-    }
+function drawRing(view, pen, area) {
+  const { run, time, positions } = view,
+    sides = view.viewpoint ? [] : run.sidesAt(time);
+  for (const [side, names] of sides.entries())
+    drawSide(
+      pen,
+      names.map((name) => positions[name]),
+      sideColor(side),
+    );
+  drawLinks(view, pen);
+  const taken = Object.keys(positions).flatMap((name) =>
+    drawNode(
+      view,
+      pen,
+      name,
+      sides.findIndex((names) => names.includes(name)),
+    ),
+  );
   const labels = [];
-  for (const flight of inFlight) {
-    const from = places[flight.from],
-      to = places[flight.to];
-    if (!from || !to) continue;
+  for (const flight of run.inFlightAt(time)) {
+    const from = positions[flight.from],
+      to = positions[flight.to];
     const progress = view.reducedMotion.matches ? 0.8 : (time - flight.begin) / (flight.end - flight.begin);
-    if (!isVisible(view, flight, progress)) continue;
-    const part = HIDDEN_FRACTION + (1 - 2 * HIDDEN_FRACTION) * (flight.lost ? Math.min(progress, 0.6) : progress);
-    const x = from.x + part * (to.x - from.x);
-    const y = from.y + part * (to.y - from.y),
+    if (!from || !to || !isVisible(view, flight, progress)) continue;
+    const start = exitPoint(from, to, -1),
       color = view.colorOf(flight.type);
-    Object.assign(flight, { x, y });
-    if (view.reducedMotion.matches) line(from, { x, y }, color, [], 1.5);
-    ctx.fillStyle = view.color(flight.lost && progress > 0.6 ? "--bad" : color);
-    if (flight.lost && progress > 0.6) {
-      ctx.font = "bold 16px system-ui, sans-serif";
-      ctx.textAlign = "center";
-      ctx.fillText("✗", x, y + 6);
-    } else {
-      ctx.beginPath();
-      ctx.arc(x, y, 5, 0, 2 * Math.PI);
-      ctx.fill();
-    }
-    if (inFlight.length <= MAX_LABELS) labels.push({ text: flight.type, x, y, color });
+    const point = between(start, exitPoint(to, from, 1), flight.lost ? Math.min(progress, LOST_AT) : progress);
+    const distance = Math.hypot(point.x - start.x, point.y - start.y);
+    Object.assign(flight, point);
+    const tail = view.reducedMotion.matches || distance < 22 ? start : between(point, start, 22 / distance);
+    pen.line([tail, point], { stroke: color, width: 3, alpha: 0.35 });
+    if (flight.lost && progress > LOST_AT) pen.cross(point, 5.5);
+    else pen.dot(point, 6, { fill: color, stroke: "--card" });
+    taken.push({ ...point, width: 12, height: 12 });
+    labels.push({ key: [flight.type, flight.from].join(), text: flight.type, ...point, color });
   }
-  const boxes = names.map((name) => drawNode(view, ctx, name, places[name]));
-  ctx.font = "11px system-ui, sans-serif";
-  drawLabels(view, ctx, labels, boxes);
+  if (labels.length <= MAX_LABELS) pen.labels(labels, taken, area);
 }
 
-function overlap(a, b) {
-  return Math.abs(a.x - b.x) < (a.width + b.width) / 2 && Math.abs(a.y - b.y) < (a.height + b.height) / 2;
-}
-
-// Draws each label next to its point, on the first side where it covers no other label or obstacle, or else not at all.
-function drawLabels(view, ctx, labels, obstacles = []) {
-  const taken = [...obstacles];
-  ctx.textAlign = "center";
-  for (const { text, x, y, color } of labels) {
-    const width = ctx.measureText(text).width + 6,
-      height = 13,
-      aside = width / 2 + 6;
-    const box = [
-      { x, y: y - 13 },
-      { x, y: y + 13 },
-      { x: x + aside, y },
-      { x: x - aside, y },
-    ]
-      .map((center) => ({ ...center, width, height }))
-      .find((candidate) => !taken.some((other) => overlap(candidate, other)));
-    if (!box) continue;
-    taken.push(box);
-    ctx.fillStyle = view.color("--card");
-    ctx.globalAlpha = 0.85;
-    ctx.fillRect(box.x - width / 2, box.y - height / 2, width, height);
-    ctx.globalAlpha = 1;
-    ctx.fillStyle = view.color(color);
-    ctx.fillText(text, box.x, box.y + 4);
+function drawLinks(view, pen) {
+  const { run, time, positions, viewpoint } = view;
+  view.links = run.linksAt(time).filter(([a, b]) => positions[a] && positions[b] && [a, b, ""].includes(viewpoint));
+  for (const [a, b, lastUsed] of view.links) {
+    const ends = [positions[a], positions[b]];
+    const isCut = !viewpoint && (run.isCut(a, b, time) || run.isCut(b, a, time)),
+      alpha = Math.max(0.25, 0.9 - Math.max(0, time - lastUsed) / LINK_FADE);
+    pen.line(ends, { stroke: isCut ? "--bad" : "--lane", dash: isCut ? [2, 6] : [], alpha });
   }
 }
 
-// Draws a node, and returns its box.
-function drawNode(view, ctx, name, { x, y, isClient }) {
-  const isHidden = view.viewpoint && view.viewpoint !== name,
-    condition = isHidden ? "" : view.run.conditionOf(name, view.time);
-  const values = Object.entries(view.run.valuesOf(name, view.time));
-  const lines = isHidden ? ["?"] : condition ? [condition] : values.map(([field, value]) => `${field} ${value}`);
-  const height = isClient ? 24 : 22 + 13 * lines.length;
-  ctx.font = "600 13px system-ui, sans-serif";
-  const nameWidth = ctx.measureText(name).width + 12;
-  ctx.font = "11px system-ui, sans-serif";
-  const width = Math.max(isClient ? 34 : 48, nameWidth, ...lines.map((text) => ctx.measureText(text).width + 14));
-  ctx.beginPath();
-  ctx.roundRect(x - width / 2, y - height / 2, width, height, isClient ? 12 : 6);
-  ctx.fillStyle = view.color(isHidden ? "--band" : condition ? "--wall" : isClient ? "--client" : "--node");
-  ctx.fill();
-  ctx.setLineDash(isClient || condition ? [4, 3] : []);
-  ctx.strokeStyle = view.color(condition ? "--bad" : "--lane");
-  ctx.lineWidth = 1.3;
-  ctx.stroke();
-  ctx.setLineDash([]);
-  ctx.textAlign = "center";
-  ctx.fillStyle = view.color("--ink");
-  ctx.font = "600 13px system-ui, sans-serif";
-  ctx.fillText(name, x, y - height / 2 + 16);
-  ctx.font = "11px system-ui, sans-serif";
-  ctx.fillStyle = view.color(condition ? "--bad" : "--soft");
-  if (!isClient) for (const [number, text] of lines.entries()) ctx.fillText(text, x, y - height / 2 + 30 + 13 * number);
-  return { x, y, width, height };
+// Draws one side of a partition as the convex hull of its boxes. In each direction, the hull touches the farthest box.
+function drawSide(pen, boxes, color) {
+  const hull = Array.from({ length: 72 }, (_, step) => {
+    const dx = Math.cos(((step + 0.5) * Math.PI) / 36),
+      dy = Math.sin(((step + 0.5) * Math.PI) / 36);
+    return boxes
+      .map(({ x, y, width, height }) => ({
+        x: x + Math.sign(dx) * (width / 2 - 4) + 15 * dx,
+        y: y + Math.sign(dy) * (height / 2 - 4) + 15 * dy,
+      }))
+      .reduce((a, b) => ((a.x - b.x) * dx + (a.y - b.y) * dy > 0 ? a : b));
+  });
+  pen.line(hull, { fill: color, alpha: 0.09 });
+  pen.line([...hull, hull[0]], { stroke: color, dash: [6, 4], width: 1.2 });
+}
+
+// Formats an attribute for a box. If it is too long, the name gives up room first, and then the value.
+function attributeLine(pen, [field, value], room) {
+  const name = pen.fit(field, SMALL_FONT, Math.max(0.4 * room, room - pen.measure(` ${value}`, SMALL_FONT)));
+  return pen.fit(`${name} ${value}`, SMALL_FONT, room, 2);
+}
+
+// Draws a node, and returns the boxes that it covers.
+function drawNode({ run, time, positions, viewpoint }, pen, name, side) {
+  const box = positions[name],
+    { x, y, width, height, isClient } = box,
+    top = y - height / 2,
+    room = width - 8;
+  const isHidden = viewpoint && viewpoint !== name,
+    condition = isHidden ? "" : run.conditionOf(name, time),
+    role = isHidden ? "" : run.roleOf(name, time),
+    isCrashed = condition === "crashed";
+  const values = Object.entries(run.valuesOf(name, time)).map((entry) => attributeLine(pen, entry, room));
+  const lines = (isHidden ? ["?"] : condition ? [condition] : values).slice(0, box.lines);
+  pen.box(box, isClient ? 13 : 8, {
+    fill: isCrashed ? "--wall" : role ? "--glow" : isClient || isHidden || condition ? "--card" : "--node",
+    stroke: isCrashed ? "--bad" : role ? "--role" : "--lane",
+    width: role ? 2.6 : 1.2,
+    dash: isClient || condition ? [4, 3] : [],
+  });
+  const first = y - (LINE_HEIGHT * lines.length) / 2 + (role ? 2 : 0);
+  pen.text(pen.fit(name, NAME_FONT, room, 2), { x, y: first }, NAME_FONT, condition ? "--soft" : "--ink");
+  for (const [number, line] of lines.entries())
+    pen.text(line, { x, y: first + 1 + LINE_HEIGHT * (number + 1) }, SMALL_FONT, isCrashed ? "--bad" : "--soft");
+  const covered = [box];
+  if (role) covered.push(pen.tag(pen.fit(`★ ${role}`, TAG_FONT, room - 4), { x, y: top - 2 }, "--role"));
+  if (isCrashed) pen.cross({ x: x + width / 2 - 2, y: top + 2 }, 4.5);
+  if (side >= 0) covered.push(pen.tag(sideName(side), { x: x - width / 2 - 4, y }, sideColor(side)));
+  return covered;
 }

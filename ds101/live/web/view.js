@@ -3,6 +3,18 @@
 const NARROW = 560; // In a view narrower than this many pixels, the diagram goes below the ring.
 const SPEEDS = [1, 10, 100, 1000, 10000, 100000];
 const TYPES = 8;
+const ICONS = {
+  Play: "M3 1l10 6-10 6z",
+  Pause: "M2 1h4v12H2zM8 1h4v12H8z",
+  "Step back": "M1 2h2v10H1zM12 2v10L4 7z",
+  "Step forward": "M11 2h2v10h-2zM2 2v10l8-5z",
+};
+
+function setIcon(button, label) {
+  if (button.getAttribute("aria-label") === label) return;
+  button.setAttribute("aria-label", label);
+  button.innerHTML = `<svg viewBox="0 0 14 14" aria-hidden="true"><path d="${ICONS[label]}"/></svg>`;
+}
 
 function startPlayers(version) {
   for (const host of document.querySelectorAll(`.ds101-player[data-version="${version}"]:not([data-begun])`)) {
@@ -35,18 +47,22 @@ class View {
     this.frame = make("div", { className: "frame", tabIndex: 0 });
     this.frame.setAttribute("role", "group");
     this.frame.setAttribute("aria-label", "Run player. Press Space to play or pause, and the arrow keys to step.");
+    const bar = make("div", { className: "bar" }, this.frame); // The controls come first, so they need no scrolling.
     this.stage = make("div", { className: "stage" }, this.frame);
     this.canvas = make("canvas", {}, this.stage);
-    this.canvas.setAttribute("aria-hidden", "true");
-    const bar = make("div", { className: "bar" }, this.frame);
-    const button = (text, label, action) => {
-      const element = make("button", { textContent: text, title: label, type: "button", onclick: action }, bar);
-      element.setAttribute("aria-label", label);
+    this.canvas.setAttribute("role", "img");
+    this.roles = make("div", { className: "spoken" }, this.stage);
+    this.roles.setAttribute("aria-live", "polite");
+    this.legend = make("div", { className: "legend" }, this.frame);
+    this.legend.setAttribute("aria-hidden", "true");
+    const button = (title, onclick, className = "") => {
+      const element = make("button", { title, type: "button", onclick, className }, bar);
+      setIcon(element, title);
       return element;
     };
-    button("|◁", "Step back", () => this.step(-1));
-    this.play = button("▶", "Play", () => this.toggle());
-    button("▷|", "Step forward", () => this.step(1));
+    button("Step back", () => this.step(-1));
+    this.play = button("Play", () => this.toggle(), "play");
+    button("Step forward", () => this.step(1));
     this.slider = make("input", { type: "range", min: 0, max: 1000, value: 0 }, bar);
     this.slider.setAttribute("aria-label", "Playback position");
     this.slider.oninput = () => {
@@ -77,7 +93,7 @@ class View {
     viewpoint.setAttribute("aria-label", "Viewpoint");
     for (const name of ["", ...run.names.filter((participant) => !run.tape.clients.includes(participant))])
       make("option", { value: name, textContent: name ? `what ${name} sees` : "global view" }, viewpoint);
-    this.status = make("div", { className: "status" }, bar);
+    this.status = make("div", { className: "status" }, this.frame);
     this.status.setAttribute("aria-live", "polite");
     this.frame.addEventListener("keydown", (event) => this.onKey(event));
     new ResizeObserver(() => this.draw()).observe(host);
@@ -121,8 +137,7 @@ class View {
     if (this.playing) return this.pause();
     if (this.time >= this.run.length && !this.live) this.time = 0;
     this.playing = true;
-    this.play.textContent = "❚❚";
-    this.play.setAttribute("aria-label", "Pause");
+    setIcon(this.play, "Pause");
     this.status.setAttribute("aria-live", "off"); // The status changes too often to announce during playback.
     this.last = performance.now();
     if (this.reducedMotion.matches) this.playStepwise();
@@ -132,8 +147,7 @@ class View {
   pause() {
     this.playing = false;
     clearTimeout(this.stepTimer);
-    this.play.textContent = "▶";
-    this.play.setAttribute("aria-label", "Play");
+    setIcon(this.play, "Play");
     this.status.setAttribute("aria-live", "polite");
     this.updateStatus();
   }
@@ -190,29 +204,74 @@ class View {
   updateStatus() {
     const { steps, shown, tape } = this.run,
       current = latest(steps, this.time, (row) => shown[row]);
+    this.slider.setAttribute("aria-valuetext", `Step ${current + 1} of ${steps.length}`);
     const omitted = tape.left ? ` (${tape.left.toLocaleString("en")} events omitted)` : "";
     this.status.textContent = `Step ${current + 1} of ${steps.length}. ${this.run.describe(current < 0 ? -1 : steps[current])}${omitted}`;
   }
 
+  // Describes the picture for screen readers. A change of role is announced even during playback.
+  describe() {
+    const { run, time, viewpoint } = this,
+      names = run.names.filter((name) => (viewpoint ? name === viewpoint : !run.tape.clients.includes(name)));
+    const sides = (viewpoint ? [] : run.sidesAt(time)).map(
+      (side, number) => `Side ${sideName(number)}: ${side.join(", ")}`,
+    );
+    this.canvas.setAttribute("aria-label", [...names.map((name) => run.describeNode(name, time)), ...sides].join(". "));
+    const roles = names.map((name) => run.roleOf(name, time) && `Role of ${name}: ${run.roleOf(name, time)}.`);
+    const text = roles.filter(Boolean).join(" ");
+    if (this.roles.textContent !== text) this.roles.textContent = text;
+  }
+
+  updateLegend() {
+    const { flights, types } = this.run,
+      sent = new Set(flights.map((flight) => flight.type));
+    const entries = [
+      ...types.filter((type) => sent.has(type)).map((type) => ["●", this.colorOf(type), type]),
+      ["→", "--ink", "arrived"],
+      ["✕", "--bad", "lost"],
+      ["┻", "--bad", "crash"],
+    ];
+    if (this.legend.key === `${entries}`) return;
+    this.legend.key = `${entries}`;
+    this.legend.replaceChildren(
+      ...entries.map(([symbol, color, text]) => {
+        const entry = document.createElement("span");
+        entry.appendChild(Object.assign(document.createElement("b"), { textContent: symbol })).style.color =
+          `var(${color})`;
+        entry.append(text);
+        return entry;
+      }),
+    );
+  }
+
   draw() {
-    const width = Math.max(280, this.host.clientWidth - 2),
+    const { run } = this,
+      width = Math.max(240, this.host.clientWidth - 2),
       narrow = width < NARROW,
       scale = devicePixelRatio || 1;
-    const ring = narrow ? { x: 0, y: 0, w: width, h: 300 } : { x: 0, y: 0, w: width * 0.55, h: 340 };
-    const lanes = narrow ? { x: 0, y: 300, w: width, h: 220 } : { x: ring.w, y: 0, w: width - ring.w, h: 340 };
-    const height = narrow ? 520 : 340;
+    const count = run.names.length,
+      crowding = Math.min(260, Math.max(0, count - 5) * 22) + Math.max(0, run.mostLines - 2) * 2 * LINE_HEIGHT;
+    const ringHeight = (narrow && count < 3 ? 130 : 290) + crowding,
+      height = ringHeight + (narrow ? 190 : 0);
+    const area = (left, top, width, height) => ({ x: left + width / 2, y: top + height / 2, width, height });
+    const ring = area(0, 0, narrow ? width : Math.round(0.55 * width), ringHeight);
+    const lanes = narrow ? area(0, ringHeight, width, 190) : area(ring.width, 0, width - ring.width, height);
     if (this.canvas.width !== Math.round(width * scale) || this.canvas.height !== Math.round(height * scale)) {
       this.canvas.width = Math.round(width * scale);
       this.canvas.height = Math.round(height * scale);
       this.canvas.style.height = `${height}px`;
     }
-    const style = getComputedStyle(this.host);
-    this.color = (name) => style.getPropertyValue(name).trim();
-    const ctx = this.canvas.getContext("2d");
+    const ctx = this.canvas.getContext("2d"),
+      pen = new Pen(ctx, getComputedStyle(this.host));
     ctx.setTransform(scale, 0, 0, scale, 0, 0);
     ctx.clearRect(0, 0, width, height);
-    drawLanes(this, ctx, lanes);
-    drawRing(this, ctx, ring);
+    const layout = [width, height, run.names, run.longestLine, run.mostLines].join();
+    if (layout !== this.layout) this.positions = layOutRing(run, pen, ring);
+    this.layout = layout;
+    drawLanes(this, pen, lanes);
+    drawRing(this, pen, ring);
+    this.updateLegend();
+    this.describe();
     if (this.live) this.live.place();
   }
 }

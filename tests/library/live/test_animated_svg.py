@@ -60,3 +60,17 @@ def test_values_are_escaped_and_too_many_messages_are_rejected() -> None:
     with Simulation(MarkupValue, n=2, watch=True) as world:
         pass
     assert "value <b>&" in "".join(ElementTree.fromstring(world.trace.svg(animated=True)).itertext())
+
+
+def test_only_used_links_are_drawn_and_leaders_and_sides_are_marked() -> None:
+    with Simulation(Bully, n=3, seed=2, watch=("leader",)) as world:
+        world.partition(["n1", "n2"], ["n3"])
+        world.wait(0.06)
+    root = ElementTree.fromstring(world.trace.svg(animated=True))
+    assert ["".join(side.itertext()) for side in root.findall(f"{SVG}text[@class='side']")] == ["A", "A", "B"]
+    groups = [[text.text for text in group.iter(f"{SVG}text")] for group in root.iter(f"{SVG}g")]
+    assert {texts[0] for texts in groups if "★ leader" in texts} == {"n2", "n3"}
+    assert len(root.findall(f"{SVG}line[@class='cut']")) == 2
+    with Simulation(Bully, n=3, seed=2) as idle:
+        pass
+    assert "<line" not in idle.trace.svg(animated=True)
