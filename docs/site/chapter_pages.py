@@ -115,7 +115,7 @@ def _label(needs: Iterable[str], *, has_output: bool) -> str:
     return (
         "```{container} ds101-recorded\n"
         f"**{title}** The next cell depends on {' and '.join(needs)}, which a browser does not have.{result} "
-        "To run it, [install the course](../docs/students.md).\n```"
+        "To run it, [install the course](../docs/installation.md).\n```"
     )
 
 

@@ -43,11 +43,16 @@ def names_in(source: str) -> Names:
         return Names(frozenset(), frozenset())
     uses, binds = set[str](), set[str]()
     for instruction in dis.get_instructions(code):
-        if instruction.opname in STORES and not instruction.argval.startswith("__"):
+        if instruction.opname in STORES:
             binds.add(instruction.argval)
         else:
             uses |= set(_loads(instruction)) - binds
-    return Names(frozenset(uses), frozenset(binds))
+    return Names(frozenset(_ordinary(uses)), frozenset(_ordinary(binds)))
+
+
+def _ordinary(names: set[str]) -> Iterator[str]:
+    """Omit the names that the compiler adds, such as `__annotations__`."""
+    return (name for name in names if not name.startswith("__"))
 
 
 def _loads(instruction: dis.Instruction) -> Iterator[str]:

@@ -71,7 +71,7 @@ function enqueue(index) {
   cell.showStatus("Waiting for another cell…");
   queue = queue.then(async () => {
     if (cell.ticket !== ticket) return;
-    const status = await run(index).catch((error) => `The cell could not be run. ${error.message}`);
+    const status = await run(index).catch((error) => `The cell could not be run: ${error.message}`);
     if (cell.ticket !== ticket) return;
     cell.busy = false;
     cell.showStatus(status);
@@ -94,8 +94,8 @@ async function run(target) {
   const result = await runner.run(target, predictions(), (index) => {
     const current = cells[index];
     cell.showStatus(index === target ? "Running…" : `Running ${current.label.toLowerCase()}, which this cell needs…`);
-    // An earlier cell keeps its recorded output unless the user has changed it.
-    if (index !== target && current.source === current.original) return undefined;
+    // An earlier cell keeps its recorded output unless the user has changed it or run it before.
+    if (index !== target && !current.edited && current.output?.hidden !== false) return undefined;
     if (index !== target) current.showStatus(`Run because ${cell.label.toLowerCase()} needs it.`);
     current.host.dispatchEvent(new Event("ds101-run"));
     return current.replaceOutput();

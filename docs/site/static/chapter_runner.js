@@ -5,7 +5,6 @@ const pythonValue = (value) => `__import__("json").loads(${JSON.stringify(JSON.s
 
 export class ChapterRunner {
   #python;
-  #ready = false;
   #runs = new Map(); // For each cell whose definitions are current: its source, its names, and when it ran.
   #clock = 0;
   #stopped = false;
@@ -25,23 +24,21 @@ export class ChapterRunner {
       const cells = this.cells.slice(0, target + 1);
       const sources = cells.map((cell) => cell.source),
         originals = cells.map((cell) => cell.original);
-      const plan = await this.#evaluate(`${library("browser.dependencies")}.plan(*${pythonValue([sources, originals])})`);
+      const plan = await this.#evaluate(
+        `${library("browser.dependencies")}.plan(*${pythonValue([sources, originals])})`,
+      );
       for (const { index, needs, binds } of plan) {
         if (index !== target && this.#isCurrent(index, sources[index], needs)) continue;
         // Even a cell that fails may have replaced some names.
         for (const [other, run] of this.#runs)
           if (other === index || run.binds.some((name) => binds.includes(name))) this.#runs.delete(other);
         const result = await this.#python.run(sources[index], { name: cells[index].label, output: onStart(index) });
-        if (result.stopped) {
-          this.#forget();
-          return { stopped: true };
-        }
+        if (result.stopped || result.failed) return { stopped: true };
         if (!result.ok) return { failed: index, error: result.error };
         this.#runs.set(index, { source: sources[index], binds, time: ++this.#clock });
       }
       return { ok: true };
     } catch (error) {
-      this.#forget();
       if (this.#stopped) return { stopped: true };
       throw error;
     }
@@ -50,12 +47,6 @@ export class ChapterRunner {
   stop() {
     this.#stopped = true;
     this.#python?.stop();
-    this.#forget();
-  }
-
-  #forget() {
-    this.#ready = false;
-    this.#runs.clear();
   }
 
   #isCurrent(index, source, needs) {
@@ -69,13 +60,15 @@ export class ChapterRunner {
   }
 
   async #start() {
-    if (this.#ready) return;
     const { Python } = await import("./python/client.js");
     this.#python ??= new Python({ status: this.status });
+    // The worker may have been replaced since the last run, after Stop or a crash, so the mark is kept in Python.
+    if (await this.#evaluate('"__chapter__" in globals()')) return;
+    this.#runs.clear();
     for (const [name, text] of Object.entries(this.files)) {
       const path = `__import__("pathlib").Path(${pythonValue(name)})`;
       await this.#evaluate(`[${path}.parent.mkdir(exist_ok=True), ${path}.write_text(${pythonValue(text)}, "utf-8")]`);
     }
-    this.#ready = true;
+    await this.#evaluate("globals().update(__chapter__=True)");
   }
 }

@@ -1,0 +1,107 @@
+"""Every cell that the site offers to run works without processes, and the site's text asks only for what it can do."""
+
+import builtins
+import json
+import re
+import sys
+import threading
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+from paths import ROOT
+
+from ds101.browser import Kernel
+from ds101.browser.dependencies import names_in, plan
+from ds101.browser.restrictions import RESTRICTED
+
+CHAPTERS = {path.name[:2]: path for path in sorted(ROOT.glob("course/*.ipynb"))}
+QUICK_CHAPTERS = ("00", "01", "05")  # These have every kind of dependency. The soak test runs all chapters.
+NEEDS_JUPYTER = re.compile(
+    r"Run All|\bkernel\b|Jupyter|\[\*\]|toolbar|new cell|copy the cells?\b|on your (own )?computer", re.IGNORECASE
+)
+
+
+@pytest.fixture
+def pages(monkeypatch):
+    monkeypatch.syspath_prepend(ROOT / "docs/site")
+    return import_module("chapter_pages")
+
+
+def page_data(pages, path):
+    last = json.loads(pages.prepare(f"course/{path.name}", path.read_bytes()))["cells"][-1]
+    return json.loads(re.search(r'id="ds101-chapter">(.*?)</script>', "".join(last["source"]))[1])
+
+
+def test_a_cell_is_recorded_if_it_depends_on_real_processes_but_its_definitions_remain(pages):
+    cells = pages.classify([
+        "from ds101 import Cluster, Node",
+        "class A(Node): pass\nwith Cluster(A) as world:\n    result = world.trace",
+        "def start():\n    return Cluster(A)",
+        "print(result)",
+        "start()",
+        "import psutil",
+        "result = A\nresult",
+    ])  # fmt: skip
+    processes = ("real processes",)
+    assert list(cells) == [
+        ("from ds101 import Cluster, Node", ()),
+        ("class A(Node):\n    pass", processes),
+        ("", processes),
+        ("", processes),
+        ("", processes),
+        ("", ("the `psutil` package",)),
+        ("result = A\nresult", ()),
+    ]
+
+
+def test_every_runnable_cell_runs_without_processes_or_sockets(pages, count, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
+    for owner, attribute, _, needs in RESTRICTED:
+        if owner is not threading.Thread:  # Outside a browser, the watchdog is a thread.
+            monkeypatch.setattr(owner, attribute, lambda *_, needs=needs, **__: sys.exit(f"It needs {needs}."))
+    soaking = count(0, 1)
+    for number in CHAPTERS if soaking else QUICK_CHAPTERS:
+        run_chapter(page_data(pages, CHAPTERS[number]), isolate_cells=soaking)
+
+
+def test_every_name_that_a_runnable_cell_uses_is_defined_by_code_that_can_run(pages):
+    for path in CHAPTERS.values():
+        defined = {*dir(builtins), "display"}
+        for cell in page_data(pages, path)["cells"]:
+            uses, binds = names_in(cell["source"])
+            defined |= binds
+            assert uses <= defined, f"{path.name}: {cell['source']}"
+
+
+def run_chapter(data, isolate_cells):
+    for name, text in data["files"].items():
+        Path(name).parent.mkdir(exist_ok=True)
+        Path(name).write_text(text, encoding="utf-8")
+    kernel, finished = Kernel(post=lambda _: None), set()
+    sources = [cell["source"] for cell in data["cells"]]
+    for target in reversed(range(len(sources))):  # Backward, so that a cell cannot rely on all earlier ones having run.
+        if not data["cells"][target]["runnable"]:
+            continue
+        if isolate_cells:
+            kernel.reset()
+            finished.clear()
+        for index in (step["index"] for step in plan(sources[: target + 1])):
+            if index not in finished:
+                assert json.loads(kernel.run(sources[index])) == {"ok": True, "error": ""}, sources[index]
+                finished.add(index)
+
+
+def test_each_passage_that_the_site_changes_occurs_exactly_once(pages):
+    for number, changes in pages.SITE_TEXT.items():
+        cells = json.loads(CHAPTERS[number].read_bytes())["cells"]
+        text = "\n".join("".join(cell["source"]) for cell in cells)
+        passages = [*changes.get("reword", ()), *([changes["extra_cell"]["after"]] if "extra_cell" in changes else [])]
+        assert [passage for passage in passages if text.count(passage) != 1] == [], f"chapter {number}"
+
+
+def test_the_text_on_the_site_does_not_assume_jupyter_or_an_installation(pages):
+    for path in CHAPTERS.values():
+        for cell in pages.with_site_text(path.name, path.read_bytes()).cells:
+            match = NEEDS_JUPYTER.search(cell.source) if cell.cell_type == "markdown" else None
+            assert not match, f"{path.name} says {match[0]!r}. Reword it in docs/site/chapter_text.toml."
