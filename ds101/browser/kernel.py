@@ -112,10 +112,10 @@ class Kernel:
     def _report(self, error: BaseException) -> str:
         """Post an error with its traceback, and return its type and message."""
         try:
-            message = str(error)[:MAX_TEXT]
-        except Exception:
-            message = "The exception's __str__ method failed."
-        self._outputs.error(error, message, "\n".join(format_error(error))[:MAX_TEXT].splitlines())
+            message, lines = str(error)[:MAX_TEXT], format_error(error)
+        except Exception as problem:  # The exception's own `__str__` method has failed.
+            message, lines = "", format_error(problem)
+        self._outputs.error(error, message, "\n".join(lines)[:MAX_TEXT].splitlines())
         return f"{type(error).__name__}: {message}".removesuffix(": ")
 
     def _tick(self, _: int, frame: FrameType | None) -> None:

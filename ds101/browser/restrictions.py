@@ -7,6 +7,8 @@ processes are replaced by placeholders, so that a cell which only imports them s
 from __future__ import annotations
 
 import builtins
+import concurrent.futures
+import multiprocessing
 import os
 import socket
 import subprocess
@@ -27,6 +29,8 @@ RESTRICTED = (
     (threading.Thread, "start", "This code", "threads"),
     (subprocess.Popen, "__init__", "This code", "real processes"),
     (BaseProcess, "start", "multiprocessing", "real processes"),
+    (multiprocessing, "Pool", "multiprocessing", "real processes"),
+    (concurrent.futures, "ProcessPoolExecutor", "ProcessPoolExecutor", "real processes"),
     (os, "fork", "os.fork", "real processes"),
     (os, "system", "os.system", "real processes"),
 )

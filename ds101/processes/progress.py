@@ -78,15 +78,16 @@ class ProgressLine:
 def _line_on(console: Console | None, text: str) -> Line | None:
     """Create a line in a terminal or a notebook. Return None if the output goes to neither."""
     if IN_BROWSER:  # rich is not installed there.
-        return _NotebookLine(display) if (display := notebook_display()) else None
+        return _NotebookLine(display, _Html) if (display := notebook_display()) else None
     from rich.console import Console
     from rich.status import Status
 
     console = console or Console()
     if console.is_jupyter:
+        from IPython.display import HTML
         from IPython.display import display as ipython_display
 
-        return _NotebookLine(ipython_display)
+        return _NotebookLine(ipython_display, HTML)
     if not console.is_terminal:
         return None
     status = Status(text, console=console)
@@ -97,14 +98,15 @@ def _line_on(console: Console | None, text: str) -> Line | None:
 class _NotebookLine:
     """An updatable notebook output. The equivalent in rich is a widget, which some notebook viewers cannot show."""
 
-    def __init__(self, display: Display) -> None:
-        self._handle = display(_Html(""), display_id=True)
+    def __init__(self, display: Display, html: Callable[[str], Any]) -> None:
+        self._html = html
+        self._handle = display(html(""), display_id=True)
 
     def update(self, text: str) -> None:
-        self._handle.update(_Html(f"<i>{text}</i>"))
+        self._handle.update(self._html(f"<i>{text}</i>"))
 
     def stop(self) -> None:
-        self._handle.update(_Html(""))
+        self._handle.update(self._html(""))
 
 
 class _Html(str):
