@@ -2,32 +2,51 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from contextlib import nullcontext
 from functools import partial
 from typing import Any
 
 from ds101.cluster.controller import ClusterController
+from ds101.errors import Mistake
 from ds101.event import Event, Events
+from ds101.live.script import Script, first_line
 from ds101.live.source import FAULT_METHODS
 from ds101.units import Seconds
 from ds101.world import World
 
 SETTLE_SECONDS = 0.03  # After this delay, every process has reported its events, so they can be sorted.
+NO_REWIND = (
+    "A cluster can't be rewound, because the timing of real processes differs from run to run. Run the cell again to "
+    "start over, or use a Simulation, which can continue from any earlier step."
+)
 
 
 class ClusterSource:
     """A `Source` for real processes, which run on their own while the view shows recent events in slow motion."""
 
     methods: tuple[str, ...] = FAULT_METHODS
-    start_time = 0.0
+    lock = nullcontext()
+    branch = 0
 
     def __init__(self, world: World, engine: ClusterController, factory: partial[Any]) -> None:
-        self.world, self.factory, self._engine = world, factory, engine
+        self.world, self._engine = world, engine
+        self._script = Script(first_line(factory), 0.0)
         self._batches_read = 0
         self._unsettled: list[Event] = []  # Events that are too recent to be sorted yet.
 
-    def now(self) -> Seconds:
-        return self._engine.now()
+    def script(self) -> Script:
+        return self._script
+
+    def act(self, method: str, arguments: Sequence[Any], after: Event | None) -> None:
+        if after is not None:
+            raise Mistake(NO_REWIND)
+        now = self._engine.now()
+        getattr(self.world, method)(*arguments)
+        self._script.record(now, method, *arguments)
+
+    def reset(self) -> None:
+        raise Mistake(NO_REWIND)
 
     def preview(self) -> Events:
         return self.world.trace
@@ -38,7 +57,7 @@ class ClusterSource:
     def poll(self) -> tuple[list[Event], Mapping[str, Any]]:
         received, self._batches_read = self._engine.since(self._batches_read)
         events = sorted([*self._unsettled, *received], key=lambda event: event.at)
-        cutoff = self.now() - SETTLE_SECONDS
+        cutoff = self._engine.now() - SETTLE_SECONDS
         self._unsettled = [event for event in events if event.at > cutoff]
         settled = events[: len(events) - len(self._unsettled)]
         return settled, {"air": {}, "next": None, "real": not self._engine.closed}

@@ -20,7 +20,6 @@ from typing import Any
 from ds101.units import Seconds
 
 TICKS_PER_SECOND = 2**40
-ALREADY_STARTED = "# Start from a world in the state that it had when the view was opened."
 
 
 def first_line(factory: partial[Any]) -> str:
@@ -37,18 +36,23 @@ def first_line(factory: partial[Any]) -> str:
     return f"world = {getattr(factory.func, '__name__', 'World')}({arguments_text})"
 
 
+def format_call(method: str, *arguments: Any) -> str:
+    """Return the statement that calls a method of the world."""
+    return f"world.{method}({', '.join(map(repr, arguments))})"
+
+
 class Script:
-    """A sequence of calls, with waits in between. It begins with `first` unless the world was already running."""
+    """A sequence of calls, with waits in between. It begins with the statement `first`."""
 
     def __init__(self, first: str, now: Seconds) -> None:
-        self.lines = [first if now == 0 else ALREADY_STARTED]
+        self.lines = [first]
         self._now = now
 
     def record(self, now: Seconds, method: str, *arguments: Any) -> None:
         """Append a method call that was made at time `now`."""
         if now > self._now:
             self.lines.append(f"world.wait({now - self._now!r})")
-        self.lines.append(f"world.{method}({', '.join(map(repr, arguments))})")
+        self.lines.append(format_call(method, *arguments))
         self._now = now
 
     def __str__(self) -> str:

@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from functools import partial
+from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
 from ds101.event import Event, Events
+from ds101.live.script import Script
 from ds101.units import Seconds
 
 FAULT_METHODS = ("crash", "restart", "pause", "resume", "partition", "heal")
@@ -20,17 +21,29 @@ class Source(Protocol):
 
     Attributes:
         methods: The names of the `World` methods that the view may call.
-        factory: The class and arguments that would create the same world again.
-        start_time: The time at which the view's script begins.
     """
 
     methods: tuple[str, ...]
-    factory: partial[Any]
-    start_time: Seconds
 
     @property
     def world(self) -> Any: ...
-    def now(self) -> Seconds: ...
+    @property
+    def lock(self) -> AbstractContextManager[object]:
+        """A lock that keeps the world from changing while the view handles a request."""
+
+    @property
+    def branch(self) -> int:
+        """The number of times that the world was rewound. When this changes, `poll` starts from the beginning."""
+
+    def script(self) -> Script:
+        """Return the script for the run so far."""
+
+    def act(self, method: str, arguments: Sequence[Any], after: Event | None) -> None:
+        """Call a method of the world, either now or, by rewinding the world, just after an earlier event."""
+
+    def reset(self) -> None:
+        """Return the world to the state that it had when the view was opened."""
+
     def preview(self) -> Events:
         """Return the trace that the view shows when there is no kernel."""
 

@@ -11,6 +11,9 @@
 - event_buffer.py       the recorded events
 - stdout_prefix.py      node names in front of printed output
 - determinism.py        a check that a run depends only on its seed
+- journal.py            the faults and calls of a run, from which it can be replayed
+- journal_script.py     the journal as a Python script
+- rewind.py             returning to an earlier state by replaying the journal
 - live_source.py        the connection to the live view
 """
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from copy import deepcopy
 from functools import wraps
 from math import inf
@@ -23,6 +23,7 @@ from ds101.model.state import copy_error
 from ds101.model.type_discovery import global_change_message, mutable_globals, types_among
 from ds101.simulation.event_buffer import EventBuffer
 from ds101.simulation.event_queue import FOREVER, ZeroDelayLoop
+from ds101.simulation.journal import Input, Journal, Position, Request
 from ds101.simulation.simulated_network import SimulatedNetwork
 from ds101.simulation.simulated_node import SimulatedNode
 from ds101.simulation.stdout_prefix import prefixed
@@ -31,7 +32,7 @@ from ds101.units import Seconds
 from ds101.world.client import DefaultTimeout
 from ds101.world.effects import outgoing
 from ds101.world.engine import Condition, ReplyListener
-from ds101.world.faults import CrashPoint, Fault, StaleLink, event_body, event_kind
+from ds101.world.faults import CrashPoint, Fault, Partition, StaleLink, event_body, event_kind
 from ds101.world.name_validation import crashed, paused, refused
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
@@ -49,6 +50,22 @@ def exclusive(method: Method) -> Method:
             return method(self, *args, **kwargs)
 
     return locked  # type: ignore[return-value]
+
+
+def journaled(name: str) -> Callable[[Method], Method]:
+    """Make a method exclusive, and record each of its calls in the engine's journal under this name."""
+
+    def decorate(method: Method) -> Method:
+        @wraps(method)
+        def recorded(self: SimulatedEngine, *arguments: Any) -> None:
+            with self.lock:
+                before = self.position()
+                method(self, *arguments)
+                self._journal(before, name, *arguments)
+
+        return recorded  # type: ignore[return-value]
+
+    return decorate
 
 
 class SimulatedEngine:
@@ -74,6 +91,8 @@ class SimulatedEngine:
         self._globals = mutable_globals(reachable)
         self.max_events: float = inf  # Exceeding either of these limits counts as a message storm.
         self.max_bytes: float = inf
+        self.journal = Journal()
+        self.rewinds = 0
 
     def start(self) -> None:
         """Boot all nodes at time 0."""
@@ -135,15 +154,46 @@ class SimulatedEngine:
         """Return the arrival time of each message in flight, keyed by the id of its send event."""
         return {f"e{number}": when for number, when in self.network.in_flight().items()}
 
+    # Replaying
+
+    @property
+    def steps(self) -> int:
+        """The number of message arrivals and timer checks so far."""
+        return self.queue.executed - self.journal.actions
+
+    def position(self) -> Position:
+        """Return the current point in the run."""
+        now, errors = self.queue.now, self.network.pending_errors.count
+        return Position(self.steps, now, self.queue.next_at > now, errors, self.record.count)
+
+    def _journal(self, before: Position, method: str, *arguments: Any) -> None:
+        self.journal.add(Input(before, self.position(), method, arguments))
+
+    @exclusive
+    def step(self, count: int, until: Seconds) -> None:
+        """See `Simulation.step`."""
+        target = self.steps + count
+        self.run_until(lambda: self.steps >= target, None)
+        self.queue.now = max(self.queue.now, min(until, self.queue.next_at))
+
+    def take_over(self, other: SimulatedEngine) -> None:
+        """Continue from the state of another engine, keeping this engine's lock and limits."""
+        other.queue.max_zero_delay_actions = self.queue.max_zero_delay_actions
+        other.rewinds = self.rewinds + 1
+        vars(self).update(vars(other), lock=self.lock, max_events=self.max_events, max_bytes=self.max_bytes)
+
     # Faults
 
     @exclusive
     def intercept(self, message: str, delay: Seconds | None) -> bool:
         """See `Simulation.intercept`."""
-        number = message.removeprefix("e")
-        return number.isdecimal() and self.network.intercept(int(number), delay)
+        number, before = message.removeprefix("e"), self.position()
+        found = number.isdecimal() and self.network.intercept(int(number), delay)
+        if found:
+            self._journal(before, "intercept", message, delay)
+        return found
 
-    @exclusive
+    @journaled("crash")
     def kill(self, node: str) -> None:
         machine = self._machine(node)
         machine.record("crash", detail="SIGKILL")
@@ -156,23 +206,23 @@ class SimulatedEngine:
                 del self.faults[name]
         self._machine(node).crash_points = {}
 
-    @exclusive
+    @journaled("restart")
     def revive(self, node: str) -> None:
         with prefixed(self.network), self._unchanged_globals():
             self._machine(node).new_incarnation()
             self._machine(node).boot()
 
-    @exclusive
+    @journaled("pause")
     def pause(self, node: str) -> None:
         self._machine(node).paused = True
         self.network.note("pause", node)
 
-    @exclusive
+    @journaled("resume")
     def resume(self, node: str) -> None:
         self.network.note("resume", node)
         self._machine(node).resume()
 
-    @exclusive
+    @journaled("skew")
     def skew(self, node: str, offset: Seconds, rate: float) -> None:
         self._machine(node).skew(offset, rate)
         body = msgspec.json.encode({"offset": offset, "rate": rate})
@@ -180,20 +230,25 @@ class SimulatedEngine:
 
     @exclusive
     def add_fault(self, fault: Fault) -> str:
-        kind = event_kind(fault)
+        kind, before = event_kind(fault), self.position()
         name = f"{kind}{next(self._fault_numbers)}"
         self.faults[name] = fault
         self._apply()
         if kind in ("partition", "link"):
             self.network.note(kind, "", msgspec.json.encode(event_body(fault, name)), repr(fault))
+        self._journal(before, "hold", fault, name)
         return name
 
     @exclusive
     def end(self, names: list[str]) -> None:
+        before = self.position()
+        partitions = [name for name, fault in self.faults.items() if isinstance(fault, Partition)]
         ended = {name: self.faults.pop(name) for name in names if name in self.faults}
         self._apply()
         for name, fault in ended.items():
             self.network.note("heal", "", msgspec.json.encode({"fault": name}), event_kind(fault))
+        if ended:
+            self._journal(before, "heal" if list(ended) == partitions else "end", list(ended))
 
     def _apply(self) -> None:
         points = {name: fault for name, fault in self.faults.items() if isinstance(fault, CrashPoint)}
@@ -213,20 +268,28 @@ class SimulatedEngine:
     def request(
         self, address: str, node: str, message: Message, caller: ReplyListener | None, cause: str | None
     ) -> None:
-        network = self.network
-        if caller is not None:
-            if not self._machine(node).alive:
+        network, before = self.network, self.position()
+        request = Request(address.rpartition(".")[0], node, message)
+        try:
+            if caller is not None and not self._machine(node).alive:
+                with suppress(Mistake):
+                    request.body = outgoing((node,), message, network.machines)[0].body
                 caller.answered(None, refused(node))
                 return
-            network.calls[address] = caller
-        network.clock += 1
-        network.send(
-            address, outgoing((node,), message, network.machines)[0], network.clock, int(cause[1:]) if cause else 0
-        )
+            request.invalid = True  # This remains so if the encoding fails.
+            (encoded,) = outgoing((node,), message, network.machines)
+            request.body, request.invalid = encoded.body, False
+            if caller is not None:
+                network.calls[address] = caller
+            network.clock += 1
+            network.send(address, encoded, network.clock, int(cause[1:]) if cause else 0)
+        finally:
+            self.journal.add_request(before, self.position(), request, caller)
 
     @exclusive
     def hang_up(self, address: str) -> None:
-        self.network.calls.pop(address, None)
+        if (caller := self.network.calls.pop(address, None)) is not None:
+            self._journal(self.position(), "give_up", caller)
 
     @exclusive
     def note_operation(self, kind: str, operation: Operation, number: int, cause: str | None, detail: str) -> str:
@@ -254,11 +317,31 @@ class SimulatedEngine:
     @exclusive
     def soon(self, action: Callable[[], object]) -> None:
         self.queue.undelayed = 0  # A client's call has completed, so a zero-latency workload is making progress.
-        self.queue.at(self.queue.now, action)
+        self.queue.at(self.queue.now, self._run_action, action)
 
     @exclusive
     def later(self, seconds: Seconds, action: Callable[[], object]) -> None:
-        self.queue.at(self.queue.now + seconds, action)
+        self.queue.at(self.queue.now + seconds, self._run_action, action)
+
+    def _run_action(self, action: Callable[[], object]) -> None:
+        self.journal.actions += 1
+        action()
+
+    @journaled("schedule")
+    def schedule(self, seconds: Seconds, action: Callable[[], object]) -> None:
+        """Like `later`, but keep the action pending if the run is rewound to a time before it."""
+        self.queue.at(self.queue.now + seconds, self._run_scheduled, action)
+
+    def _run_scheduled(self, action: Callable[[], object]) -> None:
+        self.journal.actions += 1
+        self._journal(self.position(), "action", action)
+        if not self.journal.replaying:
+            action()
+
+    @journaled("action")
+    def skip(self, action: Callable[[], object]) -> None:
+        """Remove an action that was passed to `schedule`."""
+        self.queue.cancel(self._run_scheduled, action)
 
     @exclusive
     def run_until(self, condition: Callable[[], object] | None, timeout: Seconds | None) -> bool:

@@ -36,13 +36,13 @@ def _order(due: tuple[Seconds, int, Any, Any]) -> tuple[Seconds, int]:
 class EventQueue:
     """Pending actions, ordered by time. Actions with the same time run in the order in which they were scheduled."""
 
-    __slots__ = ("_count", "_due", "max_zero_delay_actions", "now", "undelayed")
+    __slots__ = ("_canceled", "_count", "_due", "max_zero_delay_actions", "now", "undelayed")
 
     def __init__(self) -> None:
         self.now: Seconds = 0.0
         self.max_zero_delay_actions = FOREVER
         self.undelayed = 0  # Actions scheduled without delay since time last advanced.
-        self._count = 0
+        self._count = self._canceled = 0
         self._due: list[tuple[Seconds, int, Callable[..., object], tuple[Any, ...]]] = []
 
     def at(self, when: Seconds, action: Callable[..., object], *arguments: Any) -> None:
@@ -63,6 +63,11 @@ class EventQueue:
         """The time of the next action, or infinity if the queue is empty."""
         return self._due[0][0] if self._due else FOREVER
 
+    @property
+    def executed(self) -> int:
+        """The number of actions that have been started."""
+        return self._count - self._canceled - len(self._due)
+
     def pending_calls(self, action: Callable[..., object]) -> list[tuple[Seconds, tuple[Any, ...]]]:
         """Return the time and the arguments of each pending call to this action."""
         return [(when, arguments) for when, _, pending, arguments in sorted(self._due, key=_order) if pending == action]
@@ -72,6 +77,7 @@ class EventQueue:
         for index, (when, _, pending, pending_arguments) in enumerate(self._due):
             if pending == action and pending_arguments == arguments:
                 del self._due[index]
+                self._canceled += 1
                 heapq.heapify(self._due)
                 return when
         return None

@@ -23,7 +23,7 @@ that wait (`call`, `run`, `wait` and `wait_until`), and idle time is skipped, so
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any
@@ -114,6 +114,29 @@ class Simulation(World):
         from ds101.simulation.live_source import SimulationSource
 
         return Live(SimulationSource(self, self._simulated, self._recreate), fields, slow)
+
+    def later(self, seconds: Seconds, action: Callable[[], object]) -> None:
+        """Schedule an action. It runs only while a method such as `wait` or `call` is waiting.
+
+        Args:
+            seconds: The delay.
+            action: A function without arguments.
+        """
+        self._engine.check()
+        self._simulated.schedule(seconds, partial(action))  # The wrapper tells two uses of one function apart.
+
+    def step(self, count: int = 1, *, until: Seconds = 0.0) -> None:
+        """Run a number of steps, each of which is the arrival of a message or the check of a timer.
+
+        Unlike `wait`, this can stop between two events that have the same time.
+
+        Args:
+            count: The number of steps. Fewer are run if the simulation runs out of messages and timers.
+            until: A time to which the clock then advances, unless the next step is due earlier.
+        """
+        self._engine.check()
+        self._simulated.step(count, until)
+        self._engine.check()
 
     def intercept(self, message: str, delay: Seconds | None = None) -> None:
         """Drop or delay a message in flight.

@@ -462,7 +462,8 @@ class ActiveFault:
 
     def end(self) -> None:
         """End this fault, leaving any others active. Do nothing if it has already ended."""
-        if not self._engine.closed:
+        # After a simulation was rewound, the name may belong to another fault.
+        if not self._engine.closed and self._engine.faults.get(self._name, self.fault) == self.fault:
             self._engine.end([self._name])
 
     def __enter__(self) -> ActiveFault:

@@ -110,7 +110,7 @@ class PendingCall:
         self._number = 0  # The operation's position in the history, counted from 1.
         self._address = ""
         self._invoked = ""  # The ID of the "invoke" event.
-        self._retried = False
+        self.retried = False
         self.reply: Future[Message] = Future()
 
     def invoke(self) -> None:
@@ -149,14 +149,15 @@ class PendingCall:
             self._end("ok", reply, repr(reply))
             self.reply.set_result(reply)  # type: ignore[arg-type]
         else:
-            if self._retried and isinstance(error, Unreachable):  # The earlier attempt timed out, so it may have run.
+            if self.retried and isinstance(error, Unreachable):  # The earlier attempt timed out, so it may have run.
                 error = Timeout(f"{error} An earlier attempt may have arrived and taken effect.")
             self._end("fail" if isinstance(error, Unreachable) else "info", None, _trace_detail(error))
             self.reply.set_exception(error)
 
-    def _retry(self) -> None:
+    def retry(self) -> None:
+        """Resend the request from a new address, unless the call is done."""
         if not self.reply.done():
-            self._retried = True
+            self.retried = True
             self._engine.hang_up(self._address)
             self._address = self._engine.next_call(self.operation.client)
             self._send()
@@ -198,7 +199,7 @@ class PendingCall:
                 if self._engine.settled(self, timeout):
                     return self.reply.result()
                 if retries_left:
-                    self._retry()
+                    self.retry()
         except KeyboardInterrupt:
             self.give_up()
             raise
@@ -223,6 +224,21 @@ class PendingCall:
             action: A function without arguments, which runs on the runtime's own thread.
         """
         self.reply.add_done_callback(lambda _: action())
+
+    def follow(self, replayed: PendingCall, engine: Engine) -> None:
+        """Take over the state of this call's counterpart in a replay, after a simulation was rewound.
+
+        Args:
+            replayed: The same call in the replay.
+            engine: The engine that continues the run.
+        """
+        vars(self).update(vars(replayed), _engine=engine)
+
+    def discard(self) -> None:
+        """Make `result` raise an error, because the simulation was rewound to before this call."""
+        self._address = self._invoked = ""  # Another call may reuse them.
+        self.reply = Future()
+        self.reply.set_exception(Mistake("The simulation was rewound to a time before this call. Make the call again."))
 
     def __repr__(self) -> str:
         return f"<pending {self.operation!r}>"

@@ -25,10 +25,12 @@ class PendingErrors:
 
     def __init__(self) -> None:
         self._errors: list[tuple[str, str]] = []  # Pairs of a node name and a description.
+        self.count = 0  # This includes the errors that have been reported.
 
     def add(self, node: str, description: str) -> None:
         """Record an error. The description follows the node's name, or is a complete sentence if `node` is empty."""
         self._errors.append((node, description))
+        self.count += 1
 
     def __bool__(self) -> bool:
         return bool(self._errors)
