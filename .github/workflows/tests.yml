@@ -26,6 +26,11 @@ jobs:
           python-version: "3.13"
           cache: pip
           cache-dependency-path: requirements.lock
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+          cache: npm
+          cache-dependency-path: docs/site/package-lock.json
       - name: Install bubblewrap and allow user namespaces
         run: |
           sudo apt-get update

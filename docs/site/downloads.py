@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import shutil
 import subprocess
 import sys
@@ -11,7 +12,9 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 HERE = Path(__file__).parent
-CACHE = HERE.parents[1] / "build/site-cache"
+ROOT = HERE.parents[1]
+CACHE = ROOT / "build/site-cache"
+WHEELS = ("cloudpickle", "msgspec")
 NPM_FILES = ("package.json", "package-lock.json", ".npmrc")
 # These must match the version of Pyodide in package.json.
 WHEEL_TARGET = ("--platform", "pyemscripten_2026_0_wasm32", "--python-version", "3.14")
@@ -25,17 +28,20 @@ def node_modules() -> Path:
             shutil.copy(HERE / name, folder)
         run([program("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund"], "download the npm packages", folder)
 
-    return _cached("npm", NPM_FILES, install) / "node_modules"
+    return _cached("npm", b"".join((HERE / name).read_bytes() for name in NPM_FILES), install) / "node_modules"
 
 
 def wheels() -> list[Path]:
-    """Return the locked wheels for Pyodide. pip verifies their hashes."""
+    """Return the wheels for Pyodide, in the versions of `requirements.lock`. pip verifies their hashes."""
+    entries = re.split(r"^(?=\S)", (ROOT / "requirements.lock").read_text(encoding="utf-8"), flags=re.M)
+    pins = "".join(entry for entry in entries if entry.partition("==")[0] in WHEELS).encode()
 
     def download(folder: Path) -> None:
+        (folder / "pins.txt").write_bytes(pins)
         pip = [sys.executable, "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "--require-hashes"]
-        run([*pip, *WHEEL_TARGET, "--requirement", HERE / "wheels.lock"], "download the wheels", folder)
+        run([*pip, *WHEEL_TARGET, "--requirement", "pins.txt"], "download the wheels", folder)
 
-    return sorted(_cached("wheels", ["wheels.lock"], download).glob("*.whl"))
+    return sorted(_cached("wheels", pins, download).glob("*.whl"))
 
 
 def program(name: str) -> str:
@@ -54,10 +60,9 @@ def run(command: Sequence[str | Path], purpose: str, folder: Path) -> bytes:
     return result.stdout
 
 
-def _cached(kind: str, pins: Sequence[str], fill: Callable[[Path], None]) -> Path:
+def _cached(kind: str, pins: bytes, fill: Callable[[Path], None]) -> Path:
     """Return the cache folder for these pins. It appears atomically, so an interrupted download is never used."""
-    digest = hashlib.sha256(b"".join((HERE / name).read_bytes() for name in pins)).hexdigest()
-    folder = CACHE / f"{kind}-{sys.platform}-{digest[:12]}"
+    folder = CACHE / f"{kind}-{sys.platform}-{hashlib.sha256(pins).hexdigest()[:12]}"
     if not folder.is_dir():
         CACHE.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=CACHE) as temporary:

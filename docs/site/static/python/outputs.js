@@ -2,7 +2,7 @@
 
 import { createOutputFrame } from "./sandbox.js";
 
-const MAX_BLOCKS = 100;
+const MAX_BLOCKS = 250;
 const MAX_TEXT = 100_000; // The number of characters in one block of text.
 const MAX_HEIGHT = 20_000; // The height of a frame, in pixels.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: This matches the color codes of a terminal.
