@@ -48,14 +48,21 @@ for (const host of document.querySelectorAll(".ds101-widget:not([data-begun])"))
     if (focused) [...host.querySelectorAll("[data-say]")].find((control) => control.dataset.say === focused)?.focus();
     for (const knob of host.querySelectorAll("input[type=range]")) turn(host, knob);
   };
-  let link;
+  let link, isClosed;
+  const askForRerun = () => {
+    for (const notice of host.querySelectorAll("[data-needs]")) notice.hidden = false;
+  };
   const connect = () => {
-    if (link) return;
+    if (link || isClosed) return;
     link = globalThis.ds101?.claim(host.dataset.live, host);
     if (!link) return;
+    link.on("ds101:closed", () => {
+      [link, isClosed] = [undefined, true];
+      askForRerun();
+    });
     link.on("msg:custom", ({ form }) => show(form));
     for (const radio of storedAnswers(host)) {
-      if (!radio.defaultChecked) link.send({ say: JSON.parse(radio.dataset.say) });
+      if (!radio.defaultChecked) link?.send({ say: JSON.parse(radio.dataset.say) });
     }
   };
   const onAction = ({ target, type }) => {
@@ -66,7 +73,7 @@ for (const host of document.querySelectorAll(".ds101-widget:not([data-begun])"))
     if (control.hasAttribute("data-check")) return check(host);
     const args = control.type === "range" ? [Number(control.value)] : JSON.parse(control.dataset.say);
     if (link) link.send({ say: args });
-    else if (host.querySelector("[data-needs]")) host.querySelector("[data-needs]").hidden = false;
+    else askForRerun();
   };
   host.dataset.begun = "yes";
   show(host.dataset.form);

@@ -189,6 +189,44 @@ def test_faults_can_be_injected_into_a_live_election_and_its_script_reproduces_t
     assert script.splitlines()[0] == constructor.replace("election", "world")
 
 
+def test_views_and_widgets_ask_for_a_rerun_after_a_restart_and_in_a_reopened_notebook(address, page, clone):
+    notebook = clone / "course/live.ipynb"
+    imports = "from ds101 import Simulation\nfrom ds101.examples import Bully\nfrom ds101.widgets import predict"
+    cells = [
+        new_code_cell(f"{imports}\npredict('Which?', 'left', 'right')"),
+        new_code_cell("world = Simulation(Bully, n=3, seed=7)\nworld.wait(0.05)\nworld.live()"),
+    ]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), notebook)
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/live.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    player, widget_notice = page.locator(".ds101-player"), page.locator("[data-needs]")
+
+    for _ in range(2):  # The second round shows that rerunning the cells does help.
+        choose(page, "Run", "runmenu:run-all")
+        expect(player.get_by_text("has stopped")).to_have_count(0, timeout=60_000)
+        player.locator(".node[title^='n1, running']").wait_for()
+        player.locator(".frame").press("Home")
+        player.locator(".node[title^='n1, running']").click()
+        page.get_by_role("menuitem", name="Crash").click()
+        player.get_by_text("The run now continues from this step").wait_for()
+        expect(widget_notice).to_be_hidden()
+
+        choose(page, "Kernel", "kernelmenu:restart")
+        page.locator(".jp-Dialog .jp-mod-accept").click()
+        player.get_by_text("The kernel that created this view has stopped. Run this cell again.").wait_for()
+        widget_notice.wait_for()
+        page.get_by_text("| Idle").wait_for()
+        player.get_by_role("button", name="Reset").click()
+        assert not page.evaluate(f"{VIEW}.view.live.pending"), "a pending request would be reported as a busy kernel"
+
+    saved(page, notebook, all_have_run)
+    page.reload()
+    player.get_by_text("This is a recording. Run this cell again").wait_for()
+    page.get_by_label("right").check()
+    widget_notice.wait_for()
+
+
 def test_shift_enter_runs_the_next_cell_after_an_answer_is_clicked(address, page, clone):
     cells = [
         new_code_cell("from ds101.widgets import predict\npredict('Which?', 'left', 'right')"),

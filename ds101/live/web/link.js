@@ -11,11 +11,40 @@ globalThis.ds101 ??= {
 };
 const registry = globalThis.ds101;
 
+const STOPPED = ["restarting", "autorestarting", "terminating", "dead"];
+
+// Wraps a widget model. Listeners for "ds101:closed" are called when the kernel that created the model is gone.
+function linkTo(model, forget) {
+  const closeListeners = [];
+  const close = () => {
+    forget();
+    for (const listener of closeListeners.splice(0)) listener();
+  };
+  // JupyterLab keeps its widget models when the kernel restarts, so the kernel itself has to be watched.
+  const kernel = model.widget_manager?.kernel;
+  kernel?.statusChanged?.connect((_, status) => STOPPED.includes(status) && close());
+  kernel?.disposed?.connect(close);
+  model.on("destroy", close);
+  return {
+    on: (name, listener) => (name === "ds101:closed" ? closeListeners.push(listener) : model.on(name, listener)),
+    off: (name, listener) => model.off(name, listener),
+    send(content) {
+      try {
+        model.send(content);
+      } catch {
+        close();
+      }
+    },
+  };
+}
+
 export default {
   initialize({ model }) {
     const name = model.get("ident");
-    registry.links[name] ??= [];
-    registry.links[name].push(model);
+    const link = linkTo(model, () => {
+      registry.links[name] = registry.links[name].filter((other) => other !== link);
+    });
+    registry.links[name] = [...(registry.links[name] || []), link];
     dispatchEvent(new Event("ds101-link"));
   },
 };

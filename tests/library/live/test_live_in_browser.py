@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 VIEW = "document.querySelector('.ds101-player').view"
 KERNEL = """<meta charset="utf-8"><meta name="viewport" content="width=device-width"><script>
 globalThis.ds101 = {claim: () => ({
-  on(_, listener) { this.listener = listener },
+  on(name, listener) { if (name === "msg:custom") this.listener = listener },
   off() {},
   async send(request) { this.listener(JSON.parse(await handleRequest(JSON.stringify(request)))) },
 })}
@@ -108,3 +108,47 @@ def test_one_nodes_viewpoint_hides_the_state_of_the_others(opened: Callable[...,
     everything, what_n1_sees = (page.evaluate(collect_labels, viewpoint) for viewpoint in ("", "n1"))
     assert everything.count("leader n5") == 5
     assert (what_n1_sees.count("leader n5"), what_n1_sees.count("?")) == (1, 4)
+
+
+def test_a_message_can_be_dropped_in_the_past_and_reset_restores_the_run(opened: Callable[..., Page]) -> None:
+    world = election()
+    original, page = world.trace.events, opened(world)
+    page.locator(".frame").press("Home")
+    while not page.locator(".dot").count():
+        page.get_by_role("button", name="Step forward").click()
+    message = page.locator(".dot").first
+    title = message.get_attribute("title")
+    message.press("Enter")
+    page.get_by_text("its later steps will be discarded").wait_for()
+    page.get_by_role("menuitem", name="Drop").click()
+    page.get_by_text("The run now continues from this step").wait_for()
+    *kept, lost = world.trace.events
+    assert (lost.kind, f"{lost.type} from {lost.src} to {lost.dst}") == ("drop", title)
+    assert kept == list(original[: len(kept)])
+    assert page.evaluate(f"{VIEW}.run.kind.at(-1)") == "drop"
+
+    page.get_by_role("button", name="Reset").click()
+    page.wait_for_function(f"{VIEW}.live.branch === 2")
+    assert world.trace.events == original
+    page.get_by_role("button", name="n2, running, leader n5").wait_for()
+
+
+def test_a_line_that_is_drawn_in_the_past_partitions_the_network_at_that_step(opened: Callable[..., Page]) -> None:
+    world = election()
+    page = opened(world)
+    page.locator(".frame").press("Home")
+    box = page.locator(".ds101-player canvas").bounding_box()
+    assert box is not None
+    middle = box["y"] + page.evaluate(f"({VIEW}.positions.n5.y + {VIEW}.positions.n4.y) / 2")
+    page.mouse.move(box["x"] + 10, middle)
+    page.mouse.down()
+    page.mouse.move(box["x"] + 400, middle, steps=3)
+    page.mouse.up()
+    page.get_by_text("The run now continues from this step").wait_for()
+    assert (world.now, world.trace.events[-1].kind) == (0, "partition")
+
+
+def test_a_view_without_a_kernel_answers_a_click_by_asking_for_a_rerun(offline_page: Callable[..., Page]) -> None:
+    page = offline_page(Player(election().trace).html(live="gone"))
+    page.locator(".ds101-player canvas").click()
+    page.get_by_text("This is a recording. Run this cell again").wait_for()
