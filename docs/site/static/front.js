@@ -103,14 +103,16 @@ function story(states) {
   const named = (role) => states.filter((state) => state.role === role).map(({ name }) => name);
   const leaders = named("leader"),
     crashed = named("crashed");
-  const [leader] = leaders;
+  const leader = leaders.at(-1);
   const isSplit = isActive("partition");
   const reaches = (a, b) => !isSplit || SIDES[0].includes(a) === SIDES[0].includes(b);
   const missed = states.find((state) => !state.crashed && state.leader && !leaders.includes(state.leader));
   if (crashed.length === names.length) return "Every node has crashed. Click one to restart it.";
-  if (leaders.length > 1)
+  if (leaders.some((other) => !reaches(other, leader)))
     return `Split brain: ${leaders.join(" and ")} both act as the leader. The bully algorithm does not require a majority.`;
-  if (named("candidate").length) return "An election is in progress. The highest node that responds will win.";
+  if (leaders.length > 1) return `${leaders.join(" and ")} act as leaders until ${leader}'s next heartbeat arrives.`;
+  if (named("candidate").some((name) => !leader || name > leader || !reaches(name, leader)))
+    return "An election is in progress. The highest node that responds will win.";
   if (!leader && missed && crashed.includes(missed.leader))
     return `${missed.leader} has crashed. Its heartbeats have stopped, and the other nodes are about to time out.`;
   if (!leader) return "There is no leader. The first node to time out will start an election.";
@@ -130,8 +132,8 @@ function draw() {
   const states = names.map((name) => stateAt(run, name, time));
   const isWaiting = applied !== faults;
   const pending = names.filter((name) => isActive("crash", name) !== isActive("crash", name, applied));
-  const side = isActive("partition", "", applied) ? SIDES[0] : [];
-  ring.draw(run, time, { states, side, pending, still: reducedMotion.matches });
+  const isSplit = isActive("partition", "", applied);
+  ring.draw(run, time, { states, isSplit, pending, still: reducedMotion.matches });
   drawLanes(parts.lanes, run, time, root.clientWidth);
   const [, method, ...args] = faults.at(-1) ?? [];
   write(parts.call, method ? `world.${method}(${args.map((arg) => JSON.stringify(arg)).join(", ")})` : "");

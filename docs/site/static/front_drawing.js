@@ -4,6 +4,11 @@ const WIDTH = 400,
   HEIGHT = 310; // The ring's coordinate system, which is scaled to fit the page.
 const NODE_RADIUS = 35;
 const LOSS_MS = 1.2; // How long a lost message stays visible.
+const LOST_AT = 0.6; // After this fraction of that time, it turns into a cross.
+const WALL = [
+  { x: 330, y: 50 },
+  { x: 29, y: 235 },
+]; // The line between the two sides of the partition.
 const PIXELS_PER_MS = 13;
 
 export function stateAt(run, name, time) {
@@ -55,14 +60,14 @@ export class Ring {
     }
   }
 
-  // `side` lists the nodes on one side of the partition, if any, and `pending` those whose fault Python has yet to run.
-  draw(run, time, { states, side, pending, still }) {
-    const shapes = [];
+  // `pending` lists the nodes whose crash or restart Python has yet to run. With `still`, messages do not move.
+  draw(run, time, { states, isSplit, pending, still }) {
+    this.isSplit = isSplit;
+    const shapes = isSplit ? [line("wall", ...WALL)] : [];
     for (const [index, a] of states.entries()) {
       for (const b of states.slice(index + 1)) {
-        const condition =
-          side.includes(a.name) !== side.includes(b.name) ? "cut" : a.crashed || b.crashed ? "down" : "";
-        shapes.push(line(`link ${condition}`, this.places[a.name], this.places[b.name]));
+        const isDown = a.crashed || b.crashed || this.crossing(a.name, b.name);
+        shapes.push(line(isDown ? "link down" : "link", this.places[a.name], this.places[b.name]));
       }
       if (a.timer !== null) shapes.push(this.timeout(a.name, (time - a.timer) / run.timeout));
       this.label(a, pending.includes(a.name));
@@ -72,13 +77,23 @@ export class Ring {
     this.svg.replaceChildren(...shapes);
   }
 
+  // Returns the fraction of a link that lies before the partition, or undefined if the link is not cut.
+  crossing(from, to) {
+    const [p, q] = WALL;
+    const [a, b] = [this.places[from], this.places[to]].map(
+      ({ x, y }) => (q.x - p.x) * (y - p.y) - (q.y - p.y) * (x - p.x),
+    );
+    return this.isSplit && a * b < 0 ? a / (a - b) : undefined;
+  }
+
   label({ name, role, leader }, isPending) {
     const button = this.buttons[name];
-    const text = role !== "follower" ? role : leader ? `follows ${leader}` : "waiting";
+    let text = role !== "follower" ? role : leader ? `follows ${leader}` : "waiting";
+    if (isPending) text = role === "crashed" ? "restarting" : "crashing";
     button.className = `election-node ${role}${isPending ? " pending" : ""}`;
     if (button.lastChild.textContent === text) return;
     button.lastChild.textContent = text;
-    button.setAttribute("aria-label", `${role === "crashed" ? "Restart" : "Crash"} ${name} (${text})`);
+    button.setAttribute("aria-label", `${(role === "crashed") !== isPending ? "Restart" : "Crash"} ${name} (${text})`);
   }
 
   timeout(name, elapsed) {
@@ -95,8 +110,9 @@ export class Ring {
     const a = this.places[from],
       b = this.places[to];
     const hidden = NODE_RADIUS / Math.hypot(b.x - a.x, b.y - a.y);
-    const at = (part) => between(a, b, hidden + (1 - 2 * hidden) * Math.max(0, part));
-    if (lost && progress > 0.6) return [cross(at(0.6), 5)];
+    const end = lost ? (this.crossing(from, to) ?? 0.9 - hidden) : 1 - hidden;
+    const at = (part) => between(a, b, hidden + ((end - hidden) * Math.max(0, part)) / (lost ? LOST_AT : 1));
+    if (lost && progress > LOST_AT) return [cross(at(LOST_AT), 5)];
     const { x, y } = at(progress);
     return [
       line(`trail ${type}`, at(progress - 0.16), { x, y }),
@@ -127,7 +143,7 @@ export function drawLanes(svg, run, time, width) {
   }
   for (const { type, from, to, sent, ended, lost } of messagesBetween(run, start, time)) {
     if (sent < start) continue;
-    const progress = Math.min(lost ? 0.6 : 1, (time - sent) / (ended - sent));
+    const progress = Math.min(lost ? LOST_AT : 1, (time - sent) / (ended - sent));
     const tip = between(point(from, sent), point(to, ended), progress);
     shapes.push(line(`arrow ${lost ? "lost" : type}`, point(from, sent), tip));
     if (!lost) shapes.push(shape("circle", type, { cx: tip.x, cy: tip.y, r: 1.8, fill: "currentColor" }));

@@ -5,10 +5,12 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, Route, expect
 
-pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
 
 WAIT_MS = 180_000
 PYTHON_FILES = "**/_static/python/files/*"
+# Playback is slow enough for people to follow, so the tests make the animation's clock run faster.
+FAST_FORWARD = "const frame = requestAnimationFrame; requestAnimationFrame = (draw) => frame((now) => draw(6 * now));"
 
 
 def button(page: Page, name: str) -> Locator:
@@ -17,13 +19,17 @@ def button(page: Page, name: str) -> Locator:
 
 def test_a_click_crashes_the_leader_once_python_has_loaded_and_the_keyboard_crashes_the_next_one(page, site_url):
     held: list[Route] = []
-    page.route(PYTHON_FILES, lambda route: held.append(route))
+    released: list[bool] = []
+    page.route(PYTHON_FILES, lambda route: route.continue_() if released else held.append(route))
+    page.add_init_script(FAST_FORWARD)
     page.goto(site_url)
     button(page, "Crash n5 (leader)").click()
     page.get_by_role("progressbar").wait_for()
     page.get_by_text("n5 will crash as soon as Python has loaded.").wait_for()
-    page.unroute(PYTHON_FILES)  # This releases the downloads.
-    button(page, "Restart n5 (crashed)").wait_for()
+    released.append(True)
+    for route in held:
+        route.continue_()
+    button(page, "Restart n5 (crashed)").wait_for(timeout=3 * WAIT_MS)  # Python starts slowly on a busy machine.
     button(page, "Crash n4 (leader)").wait_for()
     button(page, "Crash n1 (follows n4)").wait_for()
     assert page.get_by_text("Live in Python").is_visible()
@@ -38,6 +44,7 @@ def test_a_click_crashes_the_leader_once_python_has_loaded_and_the_keyboard_cras
 
     button(page, "Reset").click()
     assert page.get_by_text("Recording", exact=True).is_visible()
+    button(page, "Crash n1 (follows n5)").wait_for()
     button(page, "Split the network").click()
     page.get_by_text("Split brain: n3 and n5").wait_for()
     button(page, "Heal the network").click()
@@ -46,6 +53,7 @@ def test_a_click_crashes_the_leader_once_python_has_loaded_and_the_keyboard_cras
 
 def test_the_recording_plays_without_python_and_a_failed_download_is_reported(page, site_url):
     responses = []
+    page.add_init_script(FAST_FORWARD)
     page.on("response", lambda response: responses.append(response))
     page.goto(site_url)
     button(page, "Crash n1 (follows n5)").wait_for()
