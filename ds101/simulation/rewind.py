@@ -137,5 +137,5 @@ def _calls_in(inputs: Sequence[Input]) -> set[PendingCall]:
 
 
 def _is_invisible(entry: Input) -> bool:
-    """Return whether an input leaves no mark in the view, in which case it belongs to the step before it."""
+    """Return whether the view does not show an input, in which case it belongs to the step before it."""
     return entry.method in ("skew", "schedule") or (entry.method == "hold" and entry.before == entry.after)
