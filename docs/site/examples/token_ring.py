@@ -1,7 +1,8 @@
 """Token ring: mutual exclusion.
 
 Only the node that holds the token may enter its critical section.
-Run the code, then crash a node. What happens to the token?
+Run the code, press the play button, and click a node to crash it.
+What happens to the token?
 """
 
 from ds101 import Message, Node, Simulation, Timer, on
@@ -24,7 +25,7 @@ class Member(Node):
     @on(Token)
     def enter(self, token, sender):
         self.has_token = True
-        self.set_timer(Finished(), after=0.005)
+        self.set_timer(Finished(), after=0.002)
 
     @on(Finished)
     def leave(self, timer):

@@ -6,8 +6,8 @@ import { decode, encode } from "./playground-link.js";
 import { Python } from "./python/client.js";
 
 const SHARED_PREFIX = "code=";
-const LIBRARY = '__import__("importlib").import_module("ds101.browser.playground")'; // This defines no global name.
-const IDLE = "Click Run or Model check. The first click downloads Python, which takes a few seconds.";
+const IMPORT = "from ds101.browser import playground as _playground";
+const IDLE = "Click Run or Model check. The first click downloads Python, so it takes longer.";
 const READY = "Click Run or Model check.";
 const SHARED =
   "This code came from a shared link and is not part of ds101. Read it before you click Run or Model check.";
@@ -137,7 +137,7 @@ async function share() {
 
 const run = {
   progress: "Running…",
-  code: `${LIBRARY}.simulate(globals())`,
+  code: `${IMPORT}\n_playground.simulate(globals())`,
   summarize: async () => [
     byId("printed").hasChildNodes() || byId("result").hasChildNodes()
       ? "The run finished."
@@ -147,7 +147,7 @@ const run = {
 
 const check = {
   progress: "Model checking…",
-  code: `_report = ${LIBRARY}.model_check(globals())\n_report.counterexample`,
+  code: `${IMPORT}\n_report = _playground.model_check(globals())\n_report.counterexample`,
   summarize: () => python.evaluate("[_report.summary, _report.verdict.value]"),
 };
 
@@ -157,7 +157,7 @@ async function execute(action) {
   const source = editor.value;
   setJob(thisJob);
   clearOutput();
-  showStatus("Starting Python…");
+  showStatus(""); // The client shows its own progress while Python starts.
   byId("results").scrollIntoView({ block: "nearest" });
   const steps = [
     () => python.start(),
@@ -167,7 +167,7 @@ async function execute(action) {
       return python.reset();
     },
     () => python.run(source, { name: "your code", output: byId("printed") }),
-    () => python.run(action.code, { name: "the playground", output: byId("result") }),
+    () => python.run(action.code, { name: "<playground>", output: byId("result") }),
     async () => showStatus(...(await action.summarize())),
   ];
   try {
@@ -175,13 +175,14 @@ async function execute(action) {
       const outcome = await step();
       if (job !== thisJob) return;
       if (outcome?.ok === false) {
-        showStatus("The code ended with an error.", "error");
+        showStatus(outcome.failed ? "The run could not finish." : "The code ended with an error.", "error");
         break;
       }
     }
   } catch (error) {
     if (job !== thisJob) return;
-    showStatus(`The code could not be run. ${error.message}`, "error");
+    // The client has already explained a failure of Python itself.
+    showStatus(byId("loading").innerText ? "The run could not finish." : error.message, "error");
   }
   setJob(null);
   byId("results").scrollIntoView({ block: "nearest" });
