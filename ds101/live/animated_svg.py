@@ -185,6 +185,7 @@ class _Animation:
     def _width_limit(self) -> float:
         rows = 30 + 15 * max(1, len(self.fields))
         gaps = [abs(a[0] - b[0]) for a, b in combinations(self.places.values(), 2) if abs(a[1] - b[1]) < rows]
+        gaps += [2 * min(x, WIDTH - x) for x, _ in self.places.values()]
         return max(MIN_BOX_WIDTH, min([MAX_BOX_WIDTH, *(gap - 18 for gap in gaps)]))
 
     def _states(self, name: str) -> list[_State]:

@@ -101,11 +101,12 @@ class TapeWriter:
                 columns[name].append(table.setdefault(string, len(table)))
         # If the default fields have changed since the earlier rows were sent, the viewer needs their whole history.
         since = first if set(chosen) == set(self._fields_for(self.events[:first])) else 0
-        values = [
-            (row, shown, roles_of(event, chosen))
-            for row, event in enumerate(self.events[since:], start=since)
-            if event.kind == "change" and (shown := values_of(event.body, chosen))
-        ]
+        values, previous_row = [], 0  # Each entry has its distance from the previous one, its values and its roles.
+        for row, event in enumerate(self.events[since:], start=since):
+            if event.kind == "change" and (shown := values_of(event.body, chosen)):
+                roles = {name: role for name, role in roles_of(event, chosen).items() if role}
+                values.append((row - previous_row, shown, roles))
+                previous_row = row
         return {
             "nodes": [*self.nodes, *sorted(self._clients.difference(self.nodes))],
             "clients": sorted(self._clients),

@@ -53,7 +53,11 @@ class Run {
       if (STEPS.has(this.kind[row])) this.steps.push(row);
     });
     if (!tape.valuesSince) this.changes = [];
-    this.changes.push(...values);
+    let changeRow = 0;
+    for (const [distance, ...change] of values) {
+      changeRow += distance;
+      this.changes.push([changeRow, ...change]);
+    }
     this.types.push(...tables.type.filter((type) => type && !this.types.includes(type)));
   }
 
@@ -155,7 +159,8 @@ class Run {
       if (!history) continue;
       const [, before, roles] = history.at(-1) || [],
         values = { ...before, ...changed };
-      history.push([this.shown[row], values, { ...roles, ...changedRoles }]);
+      const kept = Object.entries(roles || {}).filter(([field]) => !(field in changed));
+      history.push([this.shown[row], values, { ...Object.fromEntries(kept), ...changedRoles }]);
       this.mostLines = Math.max(this.mostLines, Object.keys(values).length);
       for (const line of Object.entries(changed).map((entry) => entry.join(" ")))
         if (line.length > this.longestLine.length) this.longestLine = line;
