@@ -1,0 +1,89 @@
+"""The site's downloads are pinned, small, licensed and free of solutions, and all come from the site itself."""
+
+import gzip
+import io
+import json
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+from paths import ROOT
+
+from autograder.grading.release import bundle, leaks
+
+SOURCE = ROOT / "docs/site"
+TABS = 8
+LOADED_BYTES = "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
+
+pytestmark = pytest.mark.timeout(600)
+
+
+def test_every_npm_package_is_pinned_by_a_hash_and_not_by_a_url():
+    lock = json.loads((SOURCE / "package-lock.json").read_bytes())["packages"]
+    wanted = json.loads((SOURCE / "package.json").read_bytes())["dependencies"]
+    assert lock.pop("")["dependencies"] == wanted
+    assert {name: lock[f"node_modules/{name}"]["version"] for name in wanted} == wanted
+    assert [name for name, entry in lock.items() if "resolved" in entry or "integrity" not in entry] == []
+    assert {"node_modules/@esbuild/linux-x64", "node_modules/@esbuild/darwin-arm64"} <= set(lock)
+
+
+def test_a_build_without_npm_says_how_to_install_it_and_caches_nothing(tmp_path):
+    code = "import downloads, pathlib, sys; downloads.CACHE = pathlib.Path(sys.argv[1]); downloads.node_modules()"
+    environment = os.environ | {"PATH": str(tmp_path)}
+    command = [sys.executable, "-c", code, tmp_path]
+    result = subprocess.run(command, cwd=SOURCE, env=environment, capture_output=True, text=True)
+    assert result.returncode == 1
+    assert result.stderr.startswith("Building the site needs Node.js and npm, but `npm` was not found.")
+    assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.browser
+def test_every_page_loads_under_1_mb_without_errors_python_or_other_hosts(site, site_url, page):
+    names = sorted(path.relative_to(site).as_posix() for path in site.rglob("*.html"))
+    assert len(names) > 50
+    requests, problems, sizes = [], [], {}
+    page.context.on("request", lambda request: requests.append(request.url))
+    page.context.on("response", lambda response: response.status < 400 or problems.append(response.url))
+    page.context.on("weberror", lambda error: problems.append(f"{error.page.url}: {error.error}"))
+    page.context.route(lambda url: not url.startswith(site_url), lambda route: route.abort())
+    tabs = [page.context.new_page() for _ in range(TABS)]  # The tabs wait for an idle network at the same time.
+    for first in range(0, len(names), TABS):
+        batch = dict(zip(names[first : first + TABS], tabs, strict=False))
+        for name, tab in batch.items():
+            tab.goto(site_url + name, wait_until="commit")
+        for name, tab in batch.items():
+            tab.wait_for_load_state("networkidle")
+            sizes[name] = tab.evaluate(LOADED_BYTES)
+            assert sizes[name] >= (site / name).stat().st_size
+    print(sorted((size, name) for name, size in sizes.items()))
+    assert {name: size for name, size in sizes.items() if size >= 1_000_000} == {}
+    assert [url for url in requests if not url.startswith((site_url, "data:", "blob:")) or url.endswith(".bin")] == []
+    assert problems == []
+
+
+@pytest.mark.notebook
+def test_python_and_the_editor_add_under_10_mb_even_if_the_server_compresses_nothing(site):
+    files = [site / "_static/editor.js", *(path for path in (site / "_static/python").rglob("*") if path.is_file())]
+    assert 5_000_000 < sum(path.stat().st_size for path in files) < 10_000_000
+
+
+@pytest.mark.notebook
+def test_the_library_archive_has_only_files_that_students_receive(site):
+    (path,) = site.glob("_static/python/files/packages.zip.*")
+    with zipfile.ZipFile(io.BytesIO(gzip.decompress(path.read_bytes()))) as archive:
+        files = {name: archive.read(name) for name in archive.namelist()}
+    library = {name: content for name, content in files.items() if not name.startswith(("cloudpickle", "msgspec"))}
+    assert "ds101/browser/kernel.py" in library
+    assert set(library) <= set(bundle(ROOT))
+    assert list(leaks(ROOT, library)) == []
+
+
+@pytest.mark.notebook
+def test_the_site_includes_the_licenses_of_what_it_distributes(site: Path):
+    text = (site / "_static/licenses.txt").read_text(encoding="utf-8")
+    for name in ("pyodide", "@codemirror/view", "@lezer/python", "dompurify", "msgspec", "cloudpickle"):
+        assert f"\n{name} " in text
+    assert "Mozilla Public License" in text
