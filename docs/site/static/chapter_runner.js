@@ -62,7 +62,7 @@ export class ChapterRunner {
   async #start() {
     const { Python } = await import("./python/client.js");
     this.#python ??= new Python({ status: this.status });
-    // The worker may have been replaced since the last run, after Stop or a crash, so the mark is kept in Python.
+    // The worker may have been replaced since the last run, after Stop or a crash, so the flag is kept in Python.
     if (await this.#evaluate('"__chapter__" in globals()')) return;
     this.#runs.clear();
     for (const [name, text] of Object.entries(this.files)) {
