@@ -126,7 +126,7 @@ class TapeWriter:
 def default_fields(events: Sequence[Event]) -> tuple[str, ...]:
     """Choose up to two attributes, preferring a role, short values, common names, and frequent changes."""
     change_counts: Counter[str] = Counter()
-    values = set()
+    values: set[tuple[str, str, str]] = set()
     for event in events:
         if event.kind == "change":
             change_counts.update(event.body.keys())

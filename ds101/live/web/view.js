@@ -62,6 +62,8 @@ class View {
     };
     button("Step back", () => this.step(-1));
     this.play = button("Play", () => this.toggle(), "play");
+    // The controls may be at the bottom of the window, with the picture cut off below them.
+    this.play.addEventListener("click", () => this.playing && this.stage.scrollIntoView({ block: "nearest" }));
     button("Step forward", () => this.step(1));
     this.slider = make("input", { type: "range", min: 0, max: 1000, value: 0 }, bar);
     this.slider.setAttribute("aria-label", "Playback position");

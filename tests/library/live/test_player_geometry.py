@@ -7,7 +7,7 @@ from itertools import combinations
 from typing import Any
 
 import pytest
-from playwright.sync_api import Page
+from playwright.sync_api import Page, expect
 
 from ds101 import Message, Node, Simulation, on
 from ds101.examples import Bully
@@ -191,11 +191,19 @@ def test_a_lane_ends_at_a_crash_and_begins_again_at_a_restart(opened: Callable[.
         lines = [path["points"] for path in frame["paths"] if len(path["points"]) == 2]
         return [(top[1], bottom[1]) for top, bottom in lines if top[0] == x and bottom[0] == x]
 
-    crashed, restarted = paint(page), paint(page, player=1)
+    crashed, restarted = paint(page), paint(page, 0.88, player=1)
     assert stretches(crashed, "n1")[-1][1] < stretches(crashed, "n2")[-1][1] - 20
     before, after = stretches(restarted, "n1")
     assert before[1] < after[0] - 20
     assert after[1] == stretches(restarted, "n2")[-1][1]
+
+
+def test_the_controls_come_first_and_playing_brings_the_picture_into_view(opened: Callable[..., Page]) -> None:
+    page = opened(election(3))
+    page.evaluate("document.body.style.paddingTop = `${innerHeight - 70}px`")
+    expect(page.get_by_title("Play")).to_be_in_viewport(ratio=1, timeout=60_000)
+    page.get_by_title("Play").click()
+    expect(page.locator("canvas")).to_be_in_viewport(ratio=0.99, timeout=60_000)
 
 
 def test_an_arrival_ends_in_an_arrowhead_and_a_loss_in_a_cross(opened: Callable[..., Page]) -> None:
