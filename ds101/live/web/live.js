@@ -172,6 +172,6 @@ class Live {
   }
 
   place() {
-    this.actions.place();
+    if (this.initialized) this.actions.place(); // Until then, the view shows the recording and not the run.
   }
 }
