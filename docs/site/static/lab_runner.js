@@ -79,17 +79,18 @@ export class Runner {
     for (const cell of this.#prerequisites(target)) {
       if (run.stopped) return "";
       view.showStatus(`Running “${cell.label}” first…`);
-      const { ok } = await this.#python.run(cell.text, { name: cell.label, output: cell.view?.replaceOutput() });
-      cell.view?.showStatus(ok || run.stopped ? "" : "This cell failed.");
-      if (!ok) failed.push(`“${cell.label}”`);
+      const result = await this.#python.run(cell.text, { name: cell.label, output: cell.view?.replaceOutput() });
+      if (result.stopped || result.failed) return `Python crashed in “${cell.label}”.`;
+      cell.view?.showStatus(result.ok ? "" : "This cell failed.");
+      if (!result.ok) failed.push(`“${cell.label}”`);
     }
     if (run.stopped) return "";
 
     const isCheck = target.role === "check";
     view.showStatus(isCheck ? "Checking…" : "Running…");
     const source = isCheck ? target.text.replace(/^check\(/m, "_points = check(") : target.text;
-    const { ok } = await this.#python.run(source, { name: target.label, output });
-    if (run.stopped) return "";
+    const { ok, failed: crashed } = await this.#python.run(source, { name: target.label, output });
+    if (run.stopped || crashed) return "Python crashed. Any results below are incomplete.";
     let status = ok ? "Done." : "This cell failed.";
     if (ok && isCheck) {
       const points = Number(await this.#python.evaluate("_points"));
