@@ -85,15 +85,20 @@ def format_error(error: BaseException) -> list[str]:
     """Return the lines of a traceback that shows only the user's own code."""
     summary = traceback.TracebackException.from_exception(error)
     if isinstance(error, Ds101Error):  # The message explains the problem, so the line of the cell is enough context.
-        frames = [frame for frame in summary.stack if is_user_code(frame.filename)]
+        frames = _visible_frames(summary)
         places = [format_location((frame.filename, frame.lineno or 0, frame.name)) for frame in frames[-1:]]
         return [*error._render_traceback_(), *(f"  at {place}" for place in places if place not in str(error))]
     _hide_library_frames(summary)
     return re.sub(rf'File "{FOLDER.pattern}(.*?)"', r"\1", "".join(summary.format())).splitlines()
 
 
+def _visible_frames(summary: traceback.TracebackException) -> list[traceback.FrameSummary]:
+    """Return the frames of user code. A cell whose name is in angle brackets belongs to the page, not to the user."""
+    return [frame for frame in summary.stack if is_user_code(frame.filename) and not frame.filename.endswith(">")]
+
+
 def _hide_library_frames(summary: traceback.TracebackException) -> None:
-    summary.stack[:] = [frame for frame in summary.stack if is_user_code(frame.filename)]
+    summary.stack[:] = _visible_frames(summary)
     for related in (summary.__cause__, summary.__context__, *(summary.exceptions or ())):
         if related is not None:
             _hide_library_frames(related)

@@ -92,6 +92,11 @@ def test_a_traceback_shows_only_cells_in_the_version_that_ran(page):
     assert "return random.choice([])" in traceback
 
 
+@pytest.mark.parametrize("source", ["1 / 0", "from ds101 import Mistake; raise Mistake('Wrong.')"])
+def test_a_traceback_hides_the_pages_own_cells(page, source):
+    assert "playground" not in page.traceback(source, "<playground>")
+
+
 def test_a_syntax_error_names_its_line_and_nothing_runs(page):
     assert "cell 1, line 2\n    x = (1,\n" in page.traceback("print('ran')\nx = (1,")
     assert len(page.messages) == 1
