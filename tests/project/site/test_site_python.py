@@ -130,7 +130,7 @@ def test_a_click_in_a_live_view_reaches_python(client):
     frame.get_by_role("button", name="n1, running").click()
     frame.get_by_role("menuitem", name="Crash").click()
     frame.get_by_role("button", name="n1, crashed").wait_for()
-    assert "crash" in client.evaluate("python.evaluate('repr(world.trace)')")
+    assert "crash" in client.evaluate("python.evaluate('[event.kind for event in world.trace]')")
 
 
 def test_the_watchdog_names_the_line_of_an_endless_handler(client):
