@@ -182,7 +182,7 @@ async function execute(action) {
   } catch (error) {
     if (job !== thisJob) return;
     // The client has already explained a failure of Python itself.
-    showStatus(byId("loading").innerText ? "The run could not finish." : error.message, "error");
+    showStatus(byId("loading").textContent ? "The run could not finish." : error.message, "error");
   }
   setJob(null);
   byId("results").scrollIntoView({ block: "nearest" });
