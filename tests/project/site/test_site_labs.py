@@ -1,0 +1,175 @@
+"""A visitor can solve a lab on its page, keep a draft, and download a notebook that the real grader accepts."""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import nbformat
+import pytest
+from nbgrader.api import Gradebook
+from paths import ROOT
+from playwright.sync_api import BrowserContext, Locator, Page, expect
+
+pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
+
+LAB = "lab05-logical-clocks"
+LABS = sorted(path.parent.name for path in ROOT.glob("labs/*/*.ipynb"))
+TASK = "Code for Task 3 · Sort events into a total order"
+CHECK = "Check for Task 3 · Sort events into a total order"
+ANSWER = "Your answer to question 1"
+TIMEOUT = 400_000  # milliseconds
+
+
+@pytest.fixture
+def context(page: Page) -> BrowserContext:
+    return page.context
+
+
+def open_lab(context: BrowserContext, site_url: str, lab: str = LAB) -> Page:
+    page = context.new_page()
+    page.goto(f"{site_url}labs/{lab}/{lab}.html")
+    page.get_by_role("button", name="Download notebook").wait_for()
+    return page
+
+
+def toolbar(page: Page, label: str) -> Locator:
+    return page.get_by_role("group", name=label, exact=True)
+
+
+def write(page: Page, label: str, code: str) -> None:
+    toolbar(page, label).get_by_role("button", name="Edit").click()
+    page.get_by_role("textbox", name=label, exact=True).fill(code)
+
+
+def run_check(page: Page) -> str:
+    """Run the check to its end, and return the text of its cell, which includes the status and any traceback."""
+    toolbar(page, CHECK).get_by_role("button", name="Run the check").click()
+    expect(toolbar(page, CHECK).get_by_role("button", name="Stop")).to_be_hidden(timeout=TIMEOUT)
+    return page.locator(".cell").filter(has=toolbar(page, CHECK)).inner_text()
+
+
+def download(page: Page, folder: Path) -> Path:
+    with page.expect_download() as started:
+        page.get_by_role("button", name="Download notebook").click()
+    started.value.save_as(folder / started.value.suggested_filename)
+    return folder / started.value.suggested_filename
+
+
+def released() -> dict:
+    return json.loads((ROOT / "labs" / LAB / f"{LAB}.ipynb").read_bytes())
+
+
+def expect_answer(page: Page, text: str, label: str = ANSWER) -> None:
+    expect(page.get_by_label(label)).to_have_value(text, timeout=TIMEOUT)
+
+
+def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(context, site_url, tmp_path, bubblewrap):
+    solution = "def total_order(log):\n    return sorted(log, key=lambda entry: (entry.time, entry.node))"
+    answer = 'Naïve </script> "answer"\n\nin two paragraphs'
+    page = open_lab(context, site_url)
+
+    write(page, TASK, "def total_order(log):\n    return sorted(log, key=lambda entry: entry.wall)")
+    assert "Practice score: 0 of 4 points." in (text := run_check(page)), text
+    expect(page.frame_locator(".ds101-frame").locator("body")).to_contain_text("happened before", timeout=TIMEOUT)
+    write(page, TASK, solution)
+    expect(toolbar(page, CHECK)).to_contain_text("The code has changed", timeout=TIMEOUT)
+    assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
+
+    write(page, TASK, "while True: pass")
+    toolbar(page, CHECK).get_by_role("button", name="Run the check").click()
+    expect(toolbar(page, CHECK)).to_contain_text(f"Running “{TASK}” first", timeout=TIMEOUT)
+    toolbar(page, CHECK).get_by_role("button", name="Stop").click()
+    expect(toolbar(page, CHECK)).to_contain_text("Stopped.", timeout=TIMEOUT)
+    write(page, TASK, solution)
+    page.get_by_label(ANSWER).fill(answer)
+    page.reload()
+    expect_answer(page, answer)
+
+    file = download(page, tmp_path / "submitted" / "ada" / LAB)
+    expected = released()
+    for cell in expected["cells"]:
+        grade_id = cell["metadata"].get("nbgrader", {}).get("grade_id")
+        if text := {"order": solution, "reflection-telephone": answer}.get(grade_id):
+            cell["source"] = text.splitlines(keepends=True)
+    assert json.loads(file.read_bytes()) == expected
+    nbformat.validate(nbformat.read(file, as_version=4))
+
+    shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
+    for folder in ("solutions", "labs"):
+        shutil.copytree(ROOT / folder / LAB, tmp_path / folder / LAB)
+    command = [Path(sys.executable).with_name("ds101"), "grade", "lab05"]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
+    with Gradebook(f"sqlite:///{tmp_path / 'gradebook.db'}") as book:
+        grades = book.find_submission_notebook(LAB, LAB, "ada").grades
+        assert {grade.name: grade.auto_score for grade in grades if grade.auto_score} == {"check-order": 4}
+        assert [grade.name for grade in grades if grade.needs_manual_grade] == ["reflection-telephone"]
+
+
+def test_two_tabs_share_a_draft_and_a_reset_needs_confirmation(context, site_url, tmp_path):
+    first, second = open_lab(context, site_url), open_lab(context, site_url)
+    first.get_by_label(ANSWER).fill("from the first tab")
+    second.get_by_label("Your answer to question 2").fill("from the second tab")
+    expect_answer(second, "from the first tab")
+    expect_answer(first, "from the second tab", "Your answer to question 2")
+
+    write(first, TASK, "mine = 1")
+    for name in ("Restore original", "Reset lab"):
+        first.once("dialog", lambda dialog: dialog.dismiss())
+        first.get_by_role("button", name=name).click()
+    first.reload()
+    expect_answer(first, "from the first tab")
+    expect(first.get_by_role("textbox", name=TASK)).to_have_text("mine = 1", timeout=TIMEOUT)
+
+    first.once("dialog", lambda dialog: dialog.accept())
+    first.get_by_role("button", name="Reset lab").click()
+    expect_answer(second, "")
+    assert json.loads(download(first, tmp_path).read_bytes()) == released()
+
+
+def test_saved_text_that_has_no_cell_or_would_be_overwritten_is_shown(context, site_url):
+    page = open_lab(context, site_url)
+    page.evaluate(f"localStorage['ds101-lab/{LAB}/removed-task'] = '<b>old</b> work'")
+    page.reload()
+    page.get_by_text("<b>old</b> work").wait_for()
+    # A page gets no event for its own writes, so this is like a change that it missed.
+    page.evaluate(f"localStorage['ds101-lab/{LAB}/reflection-telephone'] = 'written elsewhere'")
+    page.get_by_label(ANSWER).fill("written here")
+    page.reload()
+    expect_answer(page, "written here")
+    page.get_by_text("written elsewhere").wait_for()
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        "Object.defineProperty(window, 'localStorage', {get() { throw new DOMException('', 'SecurityError'); }})",
+        "Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError'); }",
+    ],
+    ids=["blocked", "full"],
+)
+def test_without_storage_the_page_warns_and_the_download_still_works(context, site_url, tmp_path, fault):
+    context.add_init_script(fault)
+    page = open_lab(context, site_url)
+    page.get_by_label(ANSWER).fill("only on this page")
+    expect(page.get_by_role("group", name="Your draft")).to_contain_text("Your work cannot be saved")
+    assert "only on this page" in download(page, tmp_path).read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("lab", LABS)
+def test_a_lab_page_has_its_diagrams_but_no_results_of_the_solution_and_no_jupyter_instructions(site, lab):
+    html = (site / "labs" / lab / f"{lab}.html").read_text(encoding="utf-8").partition('id="lab-data"')[0]
+    introduction, work = re.split(r'<section id="(?:task|break)-1', html, maxsplit=1)
+    assert "cell_output" in introduction
+    assert "cell_output" not in work
+    assert re.findall(r"Double-click|YOUR ANSWER HERE|rerun\s+the\s+cells|new\s+cell|two\s+terminals", html) == []
+    assert ("needs real processes" in work) == (lab != "lab11-gossip")
+
+
+def test_the_lab_that_needs_sockets_says_so_and_offers_no_checks(context, site_url):
+    page = open_lab(context, site_url, "lab01-framing")
+    expect(page.locator(".lab-introduction")).to_contain_text("need real sockets")
+    expect(page.get_by_role("button", name="Run the check")).to_have_count(0)
