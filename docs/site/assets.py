@@ -97,19 +97,19 @@ def _bundle_script(entry: Path, module_format: str) -> bytes:
 def _licenses() -> Iterator[str]:
     """Yield the name and license text of each package that the site distributes."""
 
-    def section(title: str, *texts: str) -> str:
-        return "\n\n".join([f"{title}\n{'=' * len(title)}", *(text.strip() for text in texts)])
+    def section(title: str, *notices: str) -> str:
+        return "\n\n".join([f"{title}\n{'=' * len(title)}", *(text.strip() for text in notices)])
 
     modules = node_modules()
     yield section("ds101", *((ROOT / name).read_text(encoding="utf-8") for name in ("LICENSE", "LICENSE-prose")))
     for path, package in json.loads((HERE / "package-lock.json").read_bytes())["packages"].items():
         name = path.removeprefix("node_modules/")
         if name and "esbuild" not in name and not name.startswith("@types/") and name != "ws":  # These do not ship.
-            texts = [file.read_text(encoding="utf-8") for file in sorted((modules / name).glob("LICENSE*"))]
+            notices = [file.read_text(encoding="utf-8") for file in sorted((modules / name).glob("LICENSE*"))]
             if name == "pyodide":  # Its package has no license file, and DOMPurify has the text of the same license.
                 source = "The source code is available at https://github.com/pyodide/pyodide."
-                texts = [source, (modules / "dompurify/LICENSE-MPL").read_text(encoding="utf-8")]
-            yield section(f"{name} {package['version']} ({package['license']})", *texts)
+                notices = [source, (modules / "dompurify/LICENSE-MPL").read_text(encoding="utf-8")]
+            yield section(f"{name} {package['version']} ({package['license']})", *notices)
     python = Path(sysconfig.get_path("stdlib"), "LICENSE.txt")
     yield section(
         "Python, which is part of Pyodide",
@@ -117,8 +117,8 @@ def _licenses() -> Iterator[str]:
         python.read_text(encoding="utf-8") if python.is_file() else "",
     )
     for wheel in wheels():
-        texts = [content.decode() for name, content in _unzip(wheel).items() if "LICENSE" in name]
-        yield section(" ".join(wheel.name.split("-")[:2]), *texts)
+        notices = [content.decode() for name, content in _unzip(wheel).items() if "LICENSE" in name]
+        yield section(" ".join(wheel.name.split("-")[:2]), *notices)
 
 
 if __name__ == "__main__":

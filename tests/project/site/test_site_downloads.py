@@ -4,6 +4,7 @@ import gzip
 import io
 import json
 import os
+import re
 import subprocess
 import sys
 import zipfile
@@ -15,7 +16,6 @@ from paths import ROOT
 from autograder.grading.release import bundle, leaks
 
 SOURCE = ROOT / "docs/site"
-TABS = 8
 LOADED_BYTES = "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
 
 pytestmark = pytest.mark.timeout(600)
@@ -48,17 +48,14 @@ def test_every_page_loads_under_1_mb_without_errors_python_or_other_hosts(site, 
     page.context.on("request", lambda request: requests.append(request.url))
     page.context.on("response", lambda response: response.status < 400 or problems.append(response.url))
     page.context.on("weberror", lambda error: problems.append(f"{error.page.url}: {error.error}"))
-    page.context.route(lambda url: not url.startswith(site_url), lambda route: route.abort())
-    tabs = [page.context.new_page() for _ in range(TABS)]  # The tabs wait for an idle network at the same time.
-    for first in range(0, len(names), TABS):
-        batch = dict(zip(names[first : first + TABS], tabs, strict=False))
-        for name, tab in batch.items():
-            tab.goto(site_url + name, wait_until="commit")
-        for name, tab in batch.items():
-            tab.wait_for_load_state("networkidle")
-            sizes[name] = tab.evaluate(LOADED_BYTES)
-            assert sizes[name] >= (site / name).stat().st_size
-    print(sorted((size, name) for name, size in sizes.items()))
+    page.context.route(re.compile(r"^https?://(?!127\.0\.0\.1:)"), lambda route: route.abort())
+    for name in names:
+        # Modules may fetch more after the load event, but waiting for that takes half a second per page.
+        has_modules = b'type="module"' in (site / name).read_bytes()
+        page.goto(site_url + name, wait_until="networkidle" if has_modules else "load")
+        sizes[name] = page.evaluate(LOADED_BYTES)
+        print(f"{sizes[name]:9,} bytes  {name}")
+        assert sizes[name] >= (site / name).stat().st_size
     assert {name: size for name, size in sizes.items() if size >= 1_000_000} == {}
     assert [url for url in requests if not url.startswith((site_url, "data:", "blob:")) or url.endswith(".bin")] == []
     assert problems == []
