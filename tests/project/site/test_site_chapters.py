@@ -50,12 +50,6 @@ def test_an_exercise_can_be_solved_stopped_and_restored(page, site_url):
     exercise, check = cell_with(page, "class MyTerminal"), cell_with(page, "my_history =")
     buttons, quorum = cell_with(page, "gate_numbers"), cell_with(page, "def percent_found")
 
-    edit(exercise, "while True: pass")
-    button(exercise, "Run").click()
-    exercise.get_by_text("Running…").wait_for()
-    button(exercise, "Stop").click()
-    expect(exercise.locator(".ds101-cell-status")).to_contain_text("Stopped")
-
     edit(exercise, "class MyTerminal(:")
     assert "SyntaxError" in run(check)
     expect(check.locator(".cell_output")).to_be_visible()
@@ -77,6 +71,14 @@ def test_an_exercise_can_be_solved_stopped_and_restored(page, site_url):
     widget = buttons.frame_locator(".ds101-frame")
     widget.get_by_role("button", name="read at n3").click()
     widget.get_by_role("cell", name="A1").first.wait_for()
+
+    edit(exercise, "while True: pass")
+    button(exercise, "Run").click()
+    exercise.get_by_text("Running…").wait_for()
+    button(exercise, "Stop").click()
+    expect(exercise.locator(".ds101-cell-status")).to_contain_text("Stopped")
+
+    assert run(quorum) == "Finished."  # The new worker has to run the earlier cells again.
 
     edit(check, "print('a draft')")
     page.reload()
