@@ -77,7 +77,11 @@ def run():
         def run_cells(*cells: str) -> Result:
             for number, source in enumerate(cells, start=1):
                 print(json.dumps({"source": source, "fresh": number == 1}), file=node.stdin, flush=True)
-                result = Result(**json.loads(node.stdout.readline()))
+                try:
+                    result = Result(**json.loads(node.stdout.readline()))
+                except BaseException:  # After a timeout, a late answer must not be mistaken for that of the next cell.
+                    node.kill()
+                    raise
                 assert result.ok or number == len(cells), result.error
             return result
 
