@@ -77,7 +77,7 @@ class SimulationSource:
         """Return the trace so far or, for a new simulation, the trace of a copy that runs undisturbed."""
         if self.now() or self._engine.journal.inputs or self._engine.record.count > MAX_PREVIEW_EVENTS:
             return self.world.trace
-        copy: Simulation = self.factory(most_events=MAX_PREVIEW_EVENTS)
+        copy: World = self.factory(most_events=MAX_PREVIEW_EVENTS)
         with suppress(Ds101Error):  # The preview ends at the event limit.
             copy.wait(MAX_PREVIEW_SECONDS)
         return copy.trace
