@@ -143,8 +143,7 @@ def test_stop_terminates_an_endless_loop_and_the_next_run_needs_no_download(clie
     run(client, "x = 1")
     client.evaluate("() => { window.pending = run('while True: print(\"again\")') }")
     client.locator("#output").get_by_text("again").wait_for()
-    (worker,) = client.workers
-    with worker.expect_event("close"):
+    with client.workers[0].expect_event("close"):  # The isolation test's attempt may have left a second worker.
         client.evaluate("python.stop()")
     assert client.evaluate("pending") == {"ok": False, "stopped": True, "failed": False, "error": ""}
     assert len(client.locator("#output").text_content()) < 101_000
