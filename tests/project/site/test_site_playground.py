@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 
 pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
 
-TIMEOUT_MS = 300_000
+TIMEOUT_MS = 180_000
 MAX_CODE_BYTES = 50_000
 UNICODE = 'print("Grüße, 世界 🌍 <b>&amp;</b>")'
 
@@ -81,12 +81,12 @@ def test_a_visitor_runs_shared_code_stops_a_loop_edits_a_node_and_gets_a_counter
     shows(playground.editor, "Chang-Roberts")
     playground.click("Run")
     shows(playground.output, "The run finished.")
-    shows(playground.printed, "Elected: n4")
+    shows(playground.output, "Elected: n4")
     election = (ROOT / "docs/site/examples/ring_election.py").read_text(encoding="utf-8")
     playground.write(election.replace("candidate.name > self.id", "candidate.name < self.id"))
     page.keyboard.press("ControlOrMeta+Enter")
     shows(playground.output, "The run finished.")
-    shows(playground.printed, "Elected: n1")
+    shows(playground.output, "Elected: n1")
     playground.click("Model check")
     shows(playground.output, "Every property holds.")
 
