@@ -141,6 +141,11 @@ class Report:
         """Return the report as plain text."""
         return "\n".join(self._lines())
 
+    def explain(self, prop: Property) -> str:
+        """Return the full result of one checked property as plain text, with its counterexample if it is broken."""
+        finding = self.findings[prop.title]
+        return finding.headline if finding.to_do else text_of(_explanation(prop, finding))
+
     def __repr__(self) -> str:
         return self.text()
 
