@@ -43,6 +43,9 @@
 - archives.py             `ds101 collect`
 - archive_names.py        parses the file names in an LMS archive
 - unpacking.py            extracts a submission from an archive
+- groups.py               finds the students who worked together
+- group_workers.py        runs a group's submission once for all members
+- group_grades.py         shares manual grades and comments within a group
 - export.py               `ds101 export`
 - lms_tables.py           the grade files that Canvas and Moodle import
 - locking.py              allows one command at a time to grade or move submissions

@@ -17,6 +17,7 @@ from collections.abc import Container
 from typing import NamedTuple
 
 CANVAS, MOODLE, ANONYMOUS = "Canvas", "Moodle", "anonymous Canvas"
+BLACKBOARD, GRADESCOPE, FOLDER = "Blackboard", "Gradescope", "folder"
 MOODLE_ENTRY = re.compile(
     r"(?P<name>[^/]*?)(?:_(?P<number>[0-9]{1,18}))?_+assignsubmission_[a-z]+(?:_?/|_)(?P<path>.+)", re.DOTALL
 )
@@ -30,12 +31,12 @@ class EntryName(NamedTuple):
     """The parsed name of a file in an archive.
 
     Attributes:
-        system: `CANVAS`, `MOODLE` or `ANONYMOUS`.
+        system: The source of the archive, such as `CANVAS`.
         number: The LMS's identifier for the submitter.
         name: The submitter's name, as the LMS spells it in file names.
         path: The path of the file within the submission.
         late: Whether Canvas marked the submission as late.
-        attachment: Canvas's ID for the file, which increases with each upload.
+        attachment: A number that increases with each upload: Canvas's ID for the file, or the time of the attempt.
         guessed: Whether the user ID is a guess, because the file name can be parsed in more than one way.
     """
 

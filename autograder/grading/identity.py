@@ -64,6 +64,8 @@ class Upload(Record, eq=False):
     @property
     def label(self) -> str:
         """A description of the upload for messages."""
+        if self.system not in (CANVAS, MOODLE, ANONYMOUS):
+            return f'"{safe_id(self.name)}" ({self.system} {self.number})'
         kind = "Moodle number" if self.system == MOODLE else f"{self.system} ID"
         return f'"{safe_id(self.name)}" ({kind} {self.number})'
 
@@ -91,6 +93,46 @@ class Membership(Record, eq=False):
     lab: Mapped[str] = mapped_column(String(128), primary_key=True)
     student: Mapped[str] = mapped_column(String(128), primary_key=True)
     group_name: Mapped[str] = mapped_column(Text)
+
+
+class Receipt(Record, eq=False):
+    """What a Blackboard or Gradescope archive states about an upload."""
+
+    __tablename__ = "ds101_receipts"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    system: Mapped[str] = mapped_column(String(32), primary_key=True)
+    number: Mapped[str] = mapped_column(String(32), primary_key=True)
+    submitters: Mapped[list[list[str]]] = mapped_column(JSON)  # The name, email address and ID of each.
+    submitted: Mapped[str] = mapped_column(Text)  # In ISO format, with an offset if it is known. May be empty.
+
+
+class GroupList(Record, eq=False):
+    """A groups file for one lab or, if `lab` is empty, for all others. One member's upload counts for the group.
+
+    A `Membership` is weaker: it applies only to uploads named after the group, because it may be a tutorial group.
+    """
+
+    __tablename__ = "ds101_group_lists"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    members: Mapped[dict[str, list[str]]] = mapped_column(JSON)
+
+
+class GroupCopy(Record, eq=False):
+    """A copy that a student received of a submission that a partner made without `ds101 collect`."""
+
+    __tablename__ = "ds101_group_copies"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    student: Mapped[str] = mapped_column(String(128), primary_key=True)
+    source: Mapped[str] = mapped_column(Text)
+    digest: Mapped[str] = mapped_column(Text)
+
+
+class SharedEntry(Record, eq=False):
+    """The value of one of nbgrader's grades or comments when it was last shared within a group."""
+
+    __tablename__ = "ds101_shared_entries"
+    id: Mapped[str] = mapped_column(String(32), primary_key=True)
+    value: Mapped[str] = mapped_column(Text)
 
 
 class CanvasColumn(Record, eq=False):
@@ -127,6 +169,17 @@ class Directory:
     def participants(self) -> dict[tuple[str, str], Participant]:
         """Return the rows of all grading worksheets by lab and participant number."""
         return {(row.lab, row.number): row for row in self.session.scalars(select(Participant))}
+
+    def receipt(self, upload: Upload) -> Receipt | None:
+        """Return what the archive stated about an upload, if anything."""
+        return self.session.get(Receipt, (upload.lab, upload.system, upload.number))
+
+    def declared_groups(self, lab: str) -> dict[str, list[str]] | None:
+        """Return the members of each group in the groups file that applies to a lab, or None if none applies."""
+        row = self.session.get(GroupList, lab) or self.session.get(GroupList, "")
+        if row is None:
+            return None
+        return {name: sorted(filter(self.is_listed, map(self.current_id, ids))) for name, ids in row.members.items()}
 
     def add_student(self, student_id: str) -> Student:
         """Return the student with this ID, creating a placeholder if there is none."""
