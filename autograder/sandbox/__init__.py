@@ -5,6 +5,8 @@ For any program:
 - launch.py          `start` and `Sandboxed`: a sandboxed program, with limits on its whole process tree
 - bubblewrap.py      the command-line options for bubblewrap
 - seccomp.py         the system calls that a program may not make
+- unprivileged.py    the isolation mode "user", for containers that cannot run bubblewrap
+- supervisor.py      the parent process in that mode, which drops privileges and leaves no process behind
 - unsandboxed.py     the weaker, opt-in isolation modes "container" and "none"
 - identity.py        the user that a program runs as, and the per-process limits
 - watchdog.py        limits on the whole process tree, enforced by polling

@@ -17,8 +17,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from autograder.jobs import Limits
+from autograder.sandbox.errors import NoSandbox
 
 UNUSED_UIDS = range(0x7000_0000, 0x8000_0000)  # systemd's documentation lists this range as unused.
+CONTAINER_UIDS = range(40_000, 60_000)  # for containers that map only 65,536 users
 STUDENT = 1000  # This UID in the user namespace maps to the grader's UID outside.
 MIN_LINUX_VERSION = (5, 14)  # the first Linux version that counts processes per user namespace
 OPEN_FILES = 1024
@@ -43,6 +45,13 @@ def identities() -> Iterator[Identity]:
     if hasattr(os, "geteuid") and os.geteuid() == 0 and _unused_uids_are_mapped():
         yield Identity(secrets.choice(UNUSED_UIDS), own=True)
     yield Identity(STUDENT, own=False)
+
+
+def dedicated_user() -> Identity:
+    """Return an unused user that needs no user namespace, or raise `NoSandbox` if this process cannot become one."""
+    if not hasattr(os, "geteuid") or os.geteuid() != 0:
+        raise NoSandbox("Without bubblewrap, only root can run submissions as an unprivileged user.")
+    return Identity(secrets.choice(UNUSED_UIDS if _unused_uids_are_mapped() else CONTAINER_UIDS), own=True)
 
 
 def linux_version() -> tuple[int, int]:

@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import IO, Any
 
 from autograder.jobs import Isolation, Limits
-from autograder.sandbox import bubblewrap, cgroups, seccomp, unsandboxed
+from autograder.sandbox import bubblewrap, cgroups, seccomp, unprivileged, unsandboxed
 from autograder.sandbox.errors import NoSandbox
-from autograder.sandbox.identity import Identity, prlimit_command, setpriv_command
+from autograder.sandbox.identity import Identity, dedicated_user, prlimit_command, setpriv_command
 from autograder.sandbox.popen import popen
 from autograder.sandbox.probe import choose_identity
 from autograder.sandbox.process_tree import PidNamespace, ProcessTree
@@ -144,6 +144,10 @@ def start(
             pass_fds,
             streams,
         )  # fmt: skip
+    elif isolation == "user":
+        program = _start_unprivileged(
+            command, folder, readable, environment or {}, limits, pass_fds, streams, writable_tmp
+        )
     else:
         program = _start_unsandboxed(command, folder, readable, environment or {}, limits, pass_fds, streams)
     program.watch(limits, folder)
@@ -230,6 +234,37 @@ def _start_unsandboxed(
         root.remove()
         raise
     return Sandboxed(process, unsandboxed.MarkedProcessTree(process.pid, marker), root.remove)
+
+
+def _start_unprivileged(
+    command: Sequence[str],
+    folder: Path | None,
+    readable: Sequence[tuple[Path, str]],
+    environment: Mapping[str, str],
+    limits: Limits,
+    pass_fds: Sequence[int],
+    streams: dict[str, Any],
+    writable_tmp: bool,
+) -> Sandboxed:
+    user, root = dedicated_user(), unsandboxed.PrivateRoot(readable)
+    try:
+        root.root.chmod(0o711)
+        for writable in filter(None, (folder, root.home.parent if writable_tmp else None)):
+            _chown_tree(writable, user.user)
+            writable.chmod(0o700)
+        variables = bubblewrap.environment(environment, str(root.home))
+        process = popen(
+            unprivileged.supervised([root.translate(argument) for argument in command], user, limits),
+            cwd=folder or root.home,
+            env={name: root.translate(value) for name, value in variables.items()},
+            pass_fds=pass_fds,
+            start_new_session=True,
+            **streams,
+        )
+    except BaseException:
+        root.remove()
+        raise
+    return Sandboxed(process, unprivileged.SupervisedTree(process), root.remove)
 
 
 @contextmanager

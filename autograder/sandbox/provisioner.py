@@ -50,6 +50,8 @@ class SandboxProvisioner(LocalProvisioner):
         run, given = self.private.path / "run", self.private.path / "given"
         run.mkdir()
         given.mkdir()
+        if self.isolation == "user":  # Without mounts, the kernel reaches both folders through their parent.
+            self.private.path.chmod(0o711)
         manager: Any = self.parent
         manager.transport, manager.ip = "ipc", str(run / "k")
         manager.connection_file = str(run / "c.json")
