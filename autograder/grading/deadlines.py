@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from datetime import UTC, datetime, timedelta, tzinfo
+from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from autograder.grading.course import Course, CourseError
@@ -27,6 +27,11 @@ ALIASES = {
 }  # fmt: skip
 NUMBER = re.compile(r"\+?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:E[+-]\d+)?")
 FREE_TEXT = re.compile(r"(?:^|_)(?:note|comment|remark|reason|description)s?(?:_|$)")
+PENALTY_RULES = (
+    "A submission is on time until the end of the grace period or, if there is none, until the deadline. These times\n"
+    "are exact, so 23:59 means 23:59:00. Late days are periods of 24 hours that are counted from that moment. The\n"
+    "penalty is a percentage of the points that you earned, including extra credit, and is rounded to 0.01 points."
+)
 
 
 @dataclass(frozen=True)
@@ -91,15 +96,33 @@ def read_deadlines(course: Course) -> Deadlines:
 
 def format_due_dates(deadlines: Deadlines) -> str:
     """Return a Markdown page of due dates for all students. It does not mention extensions."""
-    lines = []
-    for (lab, student), rule in sorted(deadlines.rules.items()):
-        if not student:
-            due = rule.due.astimezone(rule.zone)
-            late = (
-                f" The late penalty is {rule.percent:g}% of the grade per day or partial day." if rule.percent else ""
-            )
-            lines.append(f"- **{lab}**: {due:%A, %B} {due.day}, {due:%Y, at %H:%M} ({rule.zone}).{late}\n")
-    return "# Due dates\n\n" + "".join(lines) if lines else ""
+    rules = {lab: rule for (lab, student), rule in sorted(deadlines.rules.items()) if not student}
+    if not rules:
+        return ""
+    items = "".join(f"- **{lab}**: {_format_rule(rule)}\n" for lab, rule in rules.items())
+    has_penalty = any(rule.percent and rule.max_percent for rule in rules.values())
+    return f"# Due dates\n\n{items}" + (f"\n{PENALTY_RULES}\n" if has_penalty else "")
+
+
+def _format_rule(rule: Rule) -> str:
+    due = rule.due.astimezone(rule.local_zone)
+    time = f"{due:%H:%M:%S}" if due.second else f"{due:%H:%M}"
+    # The offset identifies the moment even in the hour that occurs twice when daylight saving time ends.
+    zone = ", ".join(dict.fromkeys([str(rule.local_zone), str(timezone(due.utcoffset() or timedelta()))]))
+    sentences = [f"{due:%A, %B} {due.day}, {due:%Y}, at {time} ({zone})."]
+    has_penalty = rule.percent and rule.max_percent
+    if minutes := rule.grace / timedelta(minutes=1):
+        sentences.append(f"The grace period is {minutes:.12g} minute{'s' * (minutes != 1)}.")
+    elif has_penalty:
+        sentences.append("There is no grace period.")
+    if has_penalty:
+        sentences.append(
+            f"The late penalty is {rule.percent:.12g}% of the grade per day or partial day after the "
+            f"{'grace period' if minutes else 'deadline'}, up to a maximum of {rule.max_percent:.12g}%."
+        )
+    else:
+        sentences.append("The autograder applies no late penalty.")
+    return " ".join(sentences)
 
 
 def as_utc(text: str, zone: tzinfo = UTC) -> datetime:

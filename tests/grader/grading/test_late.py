@@ -1,14 +1,14 @@
 """Due dates, extensions and late penalties."""
 
 import re
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
 from traitlets.config import Config
 
 from autograder.grading.course import Course, CourseError
-from autograder.grading.deadlines import Deadlines, read_deadlines
+from autograder.grading.deadlines import Deadlines, format_due_dates, read_deadlines
 from autograder.grading.late_penalty import days_late, parse_timestamp, penalty
 
 HEAD = "lab,student,due,timezone,grace_minutes,percent_per_day,most_percent\n"
@@ -181,3 +181,34 @@ def test_an_ambiguous_date_from_us_excel_is_read_with_a_warning(tmp_path: Path) 
 
 def test_an_extension_applies_whatever_the_case_of_the_student_id(tmp_path: Path) -> None:
     assert penalty_of(tmp_path, RULE + "lab01,IVogl,2026-10-19,,,,\n", "ivogl", "2026-10-15 12:00:00 UTC") == 0
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        "2026-10-12 23:59,Europe/Berlin,15,10,50", "2026-10-12 23:59-07:00,,,12.5,", "2026-10-12,Asia/Kolkata,1,30,20",
+        "2026-10-25 02:30+01:00,Europe/Berlin,0.5,10,25", "2026-10-24 12:00:30,Europe/Berlin,1000000,33.3333333,99",
+    ],
+)  # fmt: skip
+def test_students_can_compute_their_penalty_from_the_page_of_due_dates(tmp_path: Path, row: str) -> None:
+    rules = deadlines(tmp_path, f"{HEAD}lab01,,{row}\nlab01,bob,2030-01-01,,,,\n")
+    page = format_due_dates(rules)
+    assert "bob" not in page
+    ((day, time, offset),) = re.findall(r"day, (.*), at (\S+) \(.*UTC(.*?)\)", page)
+    due = datetime.fromisoformat(f"{datetime.strptime(day, '%B %d, %Y'):%F} {time}{offset}")
+    (minutes,) = re.findall(r"grace period is ([\d.]+) minute", page) or re.findall("is (no) grace period", page)
+    start = due + timedelta(minutes=0 if minutes == "no" else float(minutes))
+    percent, cap = map(float, re.findall(r"([\d.]+)%", page))
+    for days in range(12):
+        for seconds in (0, 1):
+            moment = parse_timestamp((start + timedelta(days, seconds)).isoformat())
+            expected = round(30 * min(cap, percent * (days + seconds)) / 100, 2)
+            assert penalty(rules.rules["lab01-framing", ""], moment, 30) == expected
+
+
+@pytest.mark.parametrize("penalties", [",50", "10,0"])
+def test_the_page_of_due_dates_announces_no_penalty_that_is_never_applied(tmp_path: Path, penalties: str) -> None:
+    assert format_due_dates(deadlines(tmp_path, f"{HEAD}lab01,,2026-10-12 12:00,,5,{penalties}\n")) == (
+        "# Due dates\n\n- **lab01-framing**: Monday, October 12, 2026, at 12:00 (UTC). "
+        "The grace period is 5 minutes. The autograder applies no late penalty.\n"
+    )
