@@ -23,14 +23,14 @@ FormerOutput = Annotated[Path | None, typer.Option("--to", hidden=True)]
 
 def register(app: typer.Typer) -> None:
     """Add the instructor's commands to `ds101`."""
-    for command in (students, collect, grade, feedback, report, answers, export, release, doctor, new_lab):
+    for command in (students, groups, collect, grade, feedback, report, answers, export, release, doctor, new_lab):
         app.command(rich_help_panel="For instructors")(command)
 
 
 def students(
     file: Annotated[
         Path,
-        typer.Argument(help="Canvas or Moodle gradebook, Moodle grading worksheet, or CSV file with an id column."),
+        typer.Argument(help="LMS gradebook or roster, Moodle grading worksheet, or CSV file with an id column."),
     ],
     lab: Annotated[
         str, typer.Option("--lab", metavar="LAB", help="Lab that the file's groups or participant numbers apply to.")
@@ -47,9 +47,35 @@ def students(
     finish(import_students(course, file, lab and course.lab(lab), prompt_for_students if sys.stdin.isatty() else None))
 
 
+def groups(
+    file: Annotated[Path | None, typer.Argument(help="CSV file with the columns group and student.")] = None,
+    lab: Annotated[
+        str,
+        typer.Option("--lab", metavar="LAB", help="Lab that the groups apply to.", show_default="all ungraded labs"),
+    ] = "",
+    individual: Annotated[bool, typer.Option("--individual", help="Record that students work alone.")] = False,
+) -> None:
+    """Import groups, so that one member's submission counts for all of them.
+
+    The exit status is 1 if a group's submissions need your attention.
+    """
+    from autograder.grading.course import open_course
+    from autograder.grading.group_lists import import_groups
+
+    if individual == (file is not None):
+        raise typer.BadParameter("Either name a groups file, or use --individual.")
+    course = open_course()
+    finish(import_groups(course, file, lab and course.lab(lab), prompt_for_students if sys.stdin.isatty() else None))
+
+
 def collect(
     lab: Lab,
-    archive: Annotated[Path | None, typer.Argument(help="Zip file of submissions from Canvas or Moodle.")] = None,
+    archive: Annotated[
+        Path | None,
+        typer.Argument(
+            help="Download from Canvas, Moodle, Blackboard or Gradescope, or an archive or folder with one folder per student."
+        ),
+    ] = None,
     match: Annotated[
         list[str] | None,
         typer.Option(
@@ -61,6 +87,10 @@ def collect(
     force: Annotated[
         bool, typer.Option("--force", help="Also collect files that seem outdated or meant for another lab.")
     ] = False,
+    discard: Annotated[
+        list[str] | None,
+        typer.Option(metavar="NUMBER", help="Set aside a collected submission that should not count. Can be repeated."),
+    ] = None,
 ) -> None:
     """Unpack an LMS archive into submitted/.
 
@@ -69,11 +99,11 @@ def collect(
     from autograder.grading.archives import collect as collect_archive
     from autograder.grading.course import open_course
 
-    if archive is None and not match:
+    if archive is None and not match and not discard:
         raise typer.BadParameter("Name an archive, or use --match to assign a submission that was collected earlier.")
     course = open_course()
     ask = prompt_for_students if sys.stdin.isatty() else None
-    finish(collect_archive(course, course.lab(lab), archive, match or (), ask, force=force))
+    finish(collect_archive(course, course.lab(lab), archive, match or (), ask, force=force, discards=discard or ()))
 
 
 def grade(
@@ -136,12 +166,38 @@ def grade(
     raise typer.Exit(code=0 if done else 1)
 
 
-def feedback(lab: Lab) -> None:
-    """Generate a feedback page for every graded submission."""
+def feedback(
+    lab: Lab,
+    lms: Annotated[
+        str,
+        typer.Option("--format", metavar="FORMAT", help="Also write a zip file to upload to an LMS: canvas or moodle."),
+    ] = "",
+    output: Annotated[
+        Path | None,
+        typer.Option(
+            "--output", "-o", metavar="FILE", help="Zip file to write.", show_default="feedback-LAB-FORMAT.zip"
+        ),
+    ] = None,
+    student: Annotated[
+        list[str] | None, typer.Option(metavar="ID", help="Put only this student in the zip file. Can be repeated.")
+    ] = None,
+) -> None:
+    """Generate a feedback page for every graded submission.
+
+    The exit status is 1 if a page is missing, or if a submission had to be left out of the zip file.
+    """
     from autograder.grading.course import open_course
     from autograder.grading.feedback import feedback as generate_feedback
+    from autograder.grading.feedback_archive import write_archive
 
+    if (output or student) and not lms:
+        raise typer.BadParameter("--output and --student apply to the zip file, so they require --format.")
     course = open_course()
+    if lms:
+        outcome = write_archive(course, lab, lms, console(), output, student or ())
+        warn_about_deadlines(course)
+        finish(outcome)
+        return
     done = generate_feedback(course, lab, console())
     warn_about_deadlines(course)
     raise typer.Exit(code=0 if done else 1)
@@ -205,6 +261,9 @@ def export(
     ] = "",
     former_output: FormerOutput = None,
     former_lms: Annotated[str, typer.Option("--for", hidden=True)] = "",
+    by_question: Annotated[
+        bool, typer.Option("--by-question", help="Add a column with the points for each question.")
+    ] = False,
 ) -> None:
     """Export the grades as CSV.
 
@@ -217,7 +276,7 @@ def export(
     from autograder.grading.staleness import stale_warnings
 
     course, outcome, output = open_course(), Outcome(), output or former_output
-    text = export_grades(course, lab, lms or former_lms, outcome)
+    text = export_grades(course, lab, lms or former_lms, outcome, by_question=by_question)
     outcome += stale_warnings(course, lab)
     warn_about_deadlines(course)
     if output is None:

@@ -42,14 +42,26 @@
 - worksheets.py           applies Moodle grading worksheets
 - archives.py             `ds101 collect`
 - archive_names.py        parses the file names in an LMS archive
+- archive_files.py        opens a zip file, a tar file or a folder
+- archive_layouts.py      recognizes the source of an archive and divides it into submissions
+- blackboard_archives.py  reads Blackboard's attempts and receipts
+- gradescope_archives.py  reads Gradescope's exported submissions
+- folder_archives.py      reads archives that have one folder for each student
+- student_index.py        looks up students by their identifiers
 - unpacking.py            extracts a submission from an archive
 - groups.py               finds the students who worked together
+- group_lists.py          `ds101 groups`
+- group_matching.py       extends an upload to the submitter's group
+- group_copies.py         shares submissions that were not collected from an archive
 - group_workers.py        runs a group's submission once for all members
 - group_grades.py         shares manual grades and comments within a group
 - export.py               `ds101 export`
+- question_columns.py     the columns of `ds101 export --by-question`
 - lms_tables.py           the grade files that Canvas and Moodle import
 - locking.py              allows one command at a time to grade or move submissions
 - feedback.py             `ds101 feedback`
+- feedback_archive.py     packs the feedback pages for Moodle or Canvas
+- feedback_names.py       names each page so that the LMS gives it to the right student
 - exchange.py             releases feedback through nbgrader's exchange
 - release.py              `ds101 release`
 - doctor.py               `ds101 doctor`

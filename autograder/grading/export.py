@@ -17,6 +17,7 @@ from autograder.grading.late_penalty import raw_score
 from autograder.grading.lms_tables import FORMATS, FORMULA_PREFIXES, Grades, LabGrade, Table
 from autograder.grading.nbgrader_scores import refresh_penalties, submissions_of
 from autograder.grading.placement import Outcome, folder_errors
+from autograder.grading.question_columns import with_questions
 from autograder.grading.submission_files import TIMESTAMP, invalid_folders, submissions
 from autograder.grading.versions import students_by_version, versions_of
 from autograder.grading.worksheets import apply_submission_times
@@ -27,7 +28,9 @@ UNGRADED = "The current submission has not been graded. Run ds101 grade."
 LATE_WITHOUT_TIME = f"Canvas marked the submission late, but its time is unknown. Add {TIMESTAMP} and run ds101 grade."
 
 
-def export(course: Course, name: str = "", system: str = "", outcome: Outcome | None = None) -> str:
+def export(
+    course: Course, name: str = "", system: str = "", outcome: Outcome | None = None, *, by_question: bool = False
+) -> str:
     """Return the grades as CSV.
 
     Args:
@@ -36,14 +39,34 @@ def export(course: Course, name: str = "", system: str = "", outcome: Outcome | 
         system: One of `FORMATS`, for a file that has only the final grades and only students that the LMS knows. By
             default, the file has every student, with raw grades, penalties and the reasons for manual review.
         outcome: Receives a message about each grade that is missing from a file for an LMS.
+        by_question: Whether to add the points for each question. This cannot be combined with `system`.
 
     Raises:
         CourseError: The format is unknown, or nothing has been graded.
     """
     if system and system not in FORMATS:
         raise CourseError(f"There is no export format {system!r}. Set --format to one of: {', '.join(FORMATS)}.")
+    if system and by_question:
+        raise CourseError("An LMS imports one grade per lab. Use either --by-question or --format.")
     outcome = Outcome() if outcome is None else outcome
-    wanted = [course.lab(name)] if name else course.labs()
+    grades, recorded = current_grades(course, [course.lab(name)] if name else course.labs(), outcome)
+    with open_directory(course) as directory:
+        if system:
+            return _format_csv(*FORMATS[system](directory, grades, outcome))
+        table = _with_versions(_full_table(directory, grades), recorded)
+        for lab in grades if by_question else ():
+            table = with_questions(table, directory, lab, recorded[lab])
+    return _format_csv(*table)
+
+
+def current_grades(
+    course: Course, wanted: list[str], outcome: Outcome
+) -> tuple[Grades, dict[str, dict[str, RecordedSubmission]]]:
+    """Update the late penalties of these labs, and return their grades and recorded results by lab and student.
+
+    Raises:
+        CourseError: None of the labs has been graded.
+    """
     with open_directory(course) as directory, folder_errors():
         apply_submission_times(directory)
     with open_gradebook(course) as book:
@@ -60,9 +83,7 @@ def export(course: Course, name: str = "", system: str = "", outcome: Outcome | 
                 outcome.problem(
                     f"Left out: {folder!r}, which is not a valid student ID. Rename the folder and grade it."
                 )
-        if system:
-            return _format_csv(*FORMATS[system](directory, grades, outcome))
-        return _format_csv(*_with_versions(_full_table(directory, grades), recorded))
+    return grades, recorded
 
 
 def spreadsheet_cell(value: str | None) -> str:

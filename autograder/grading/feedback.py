@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import logging
+from contextlib import suppress
 from glob import escape, glob
+from pathlib import Path
 
 from nbgrader.api import SubmittedAssignment
 from nbgrader.converters import GenerateFeedback
@@ -26,6 +28,13 @@ NOT_FINAL = "Grades that are not final yet: {}. Parts that need manual review co
 def feedback(course: Course, name: str, out: Console) -> bool:
     """Generate feedback for every graded submission of a lab, and return whether all pages were written."""
     lab = course.lab(name)
+    pages = write_pages(course, lab, out)
+    with open_gradebook(course) as book, book.transaction() as session:
+        return all(submission.student_id in pages for submission in submissions_of(session, lab))
+
+
+def write_pages(course: Course, lab: str, out: Console) -> dict[str, Path]:
+    """Generate and list the pages of a lab. Return those that were written, and none left over from an earlier run."""
     with open_gradebook(course) as book:
         refresh_penalties(book, lab)
         with book.transaction() as session:
@@ -35,18 +44,21 @@ def feedback(course: Course, name: str, out: Console) -> bool:
             held = sum(submission.needs_manual_grade for submission in submissions)
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
-    _generate(course, lab)
+    converted = _generate(course, lab)
     table = Table("Student", "Score", "Penalty", "Feedback", title=lab, title_justify="left")
-    pages = {student: course.folder("feedback") / student / lab / f"{lab}.html" for student in students}
-    for student, page in pages.items():
-        location = str(page.relative_to(course.root)) if page.is_file() else "Missing. Regrade this submission."
+    page_name = f"{course.notebook_name(lab)}.html"
+    pages = {student: course.folder("feedback") / student / lab / page_name for student in students}
+    pages = {student: page for student, page in pages.items() if student in converted and page.is_file()}
+    for student in students:
+        page = pages.get(student)
+        location = str(page.relative_to(course.root)) if page else "Missing. Regrade this submission."
         table.add_row(plain(student), *scores[student], plain(location))
     out.print(table)
     if held:
         out.print(NOT_FINAL.format(held), highlight=False)
     for warning in stale_warnings(course, lab):
         out.print(plain(warning), soft_wrap=True)
-    return all(page.is_file() for page in pages.values())
+    return pages
 
 
 def _score_and_penalty(submission: SubmittedAssignment) -> tuple[str, str]:
@@ -57,13 +69,19 @@ def _score_and_penalty(submission: SubmittedAssignment) -> tuple[str, str]:
 class _Generator(GenerateFeedback):
     """A converter that escapes folder names. nbgrader treats them as glob patterns, and so misses `ada [she]`."""
 
+    converted: list[Path]
+
+    def convert_single_notebook(self, notebook_filename: str) -> None:
+        super().convert_single_notebook(notebook_filename)
+        self.converted.append(Path(notebook_filename))
+
     def init_notebooks(self) -> None:
         folders = glob(self._format_source(self.coursedir.assignment_id, self.coursedir.student_id))
         self.assignments = {folder: glob(f"{escape(folder)}/*.ipynb") for folder in folders}
 
 
-def _generate(course: Course, lab: str) -> None:
-    """Generate all pages. nbgrader skips a notebook that it cannot convert and continues with the others."""
+def _generate(course: Course, lab: str) -> set[str]:
+    """Generate all pages, and return their students. nbgrader skips a notebook that it cannot convert."""
     config = Config(course.config)
     config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
     silent_log = logging.getLogger("ds101.feedback")
@@ -72,8 +90,8 @@ def _generate(course: Course, lab: str) -> None:
     directory = CourseDirectory(config=config, log=silent_log)
     with quiet():
         converter = _Generator(coursedir=directory, config=config, log=silent_log)
-        converter.force = True
-        try:
+        converter.force, converter.converted = True, []
+        with suppress(NbGraderException):  # The table shows which pages are missing.
             converter.start()
-        except NbGraderException:
-            return  # The table shows which pages are missing.
+    notebook_name = course.notebook_name(lab)
+    return {path.parent.parent.name for path in converter.converted if path.stem == notebook_name}

@@ -70,19 +70,26 @@ def stale_warnings(course: Course, name: str = "") -> list[str]:
 
 def warnings_for(source: Source, book: Gradebook) -> list[str]:
     """Return the warnings about one lab, each with the affected students and the command that updates them."""
+    students, graded = stale_students(source, book), book.graded(source.lab)
+    present = set(submissions(source.course.folder("submitted"), source.lab, source.course.labs()))
+    mixed = _mixed_versions(source, graded)
+    if mixed:
+        students.pop(Stale.VERSION, None)  # That warning would name the same students again.
+    return [*mixed, *_format(source, students, sorted(present - graded.keys()))]
+
+
+def stale_students(source: Source, book: Gradebook) -> dict[Stale, list[str]]:
+    """Return the students whose grades are out of date, by reason."""
     students: dict[Stale, list[str]] = {}
     graded = book.graded(source.lab)
-    present = set(submissions(source.course.folder("submitted"), source.lab))
+    present = set(submissions(source.course.folder("submitted"), source.lab, source.course.labs()))
     unregistered = bool(graded) and has_other_points(source, book)
     for student, recorded in graded.items():
         if student in present and submission_of(source, student).digest != recorded.digest:
             students.setdefault(Stale.SUBMISSION, []).append(student)
         elif reason := Stale.POINTS if unregistered else lab_change(source, recorded):
             students.setdefault(reason, []).append(student)
-    mixed = _mixed_versions(source, graded)
-    if mixed:
-        students.pop(Stale.VERSION, None)  # That warning would name the same students again.
-    return [*mixed, *_format(source, students, sorted(present - graded.keys()))]
+    return students
 
 
 def _mixed_versions(source: Source, graded: dict[str, RecordedSubmission]) -> list[str]:
