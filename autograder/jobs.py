@@ -11,7 +11,8 @@ from html import escape
 from typing import Literal
 
 Verdict = Literal["holds", "broken", "inconclusive", "to do", "missing"]
-Isolation = Literal["bubblewrap", "container", "none"]
+Isolation = Literal["bubblewrap", "user", "container", "none"]
+TEST_SUFFIX = " (nbgrader test)"  # follows the cell's ID in the title of an ordinary test's only verdict
 
 
 @dataclass(frozen=True)
@@ -20,7 +21,7 @@ class Question:
 
     Attributes:
         grade_id: The cell's nbgrader ID.
-        lab: The short name of the lab, such as "lab01".
+        lab: The short name of the lab, such as "lab01", or "" for an ordinary nbgrader test.
         parts: The names that are passed to the cell's `check` call, such as ("Decoder",).
         points: The maximum score.
         seed: The seed for the trials. It is derived from the instructor's secret, never from a submission.
@@ -35,6 +36,30 @@ class Question:
     seed: int
     size: int
     only: str = ""
+
+    @property
+    def is_test(self) -> bool:
+        """Whether this is an ordinary nbgrader test, which is scored by the cell's outputs, and not a check."""
+        return not self.lab
+
+
+@dataclass(frozen=True)
+class CellTest:
+    """The code of an ordinary nbgrader test, with the settings that affect its score.
+
+    Attributes:
+        grade_id: The cell's nbgrader ID.
+        source: The cell's code, including its hidden tests.
+        hidden_lines: The stripped lines that students do not receive, which reports leave out.
+        ignored_stderr: A regular expression for text on standard error that does not count as a failure.
+        max_lines: The number of printed lines after which nbgrader ignores standard error, or -1 for no limit.
+    """
+
+    grade_id: str
+    source: str
+    hidden_lines: frozenset[str] = frozenset()
+    ignored_stderr: str = ""
+    max_lines: int = -1
 
 
 @dataclass(frozen=True)
@@ -77,6 +102,7 @@ class Job:
         alone: True if no other job runs at the same time, so that a timeout cannot be blamed on load.
         parallel_questions: The number of questions to check in parallel.
         imports: The lab's imports. They run before the first cell, in case the student has edited them.
+        tests: All ordinary tests. They run even if they are not among `questions`, because one may depend on another.
     """
 
     student: str
@@ -89,6 +115,7 @@ class Job:
     alone: bool = False
     parallel_questions: int = 1
     imports: str = ""
+    tests: tuple[CellTest, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -106,6 +133,7 @@ class QuestionGrade:
         seed: The seed that was used for the trials.
         size: The scale factor that was used for the number of trials.
         retryable: For a held grade, True if a retry with no other job running might resolve it.
+        explanations: The title and full plain-text result of each property that does not hold.
     """
 
     grade_id: str
@@ -118,6 +146,7 @@ class QuestionGrade:
     seed: int
     size: int
     retryable: bool = True
+    explanations: tuple[tuple[str, str], ...] = ()
 
 
 def without_verdicts(question: Question, points: float | None, reason: str, *, retryable: bool = True) -> QuestionGrade:

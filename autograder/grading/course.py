@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import secrets
 from contextlib import chdir, suppress
 from dataclasses import dataclass
@@ -92,7 +94,18 @@ class Course:
     def labs(self) -> list[str]:
         """Return the full names of all labs that have a source notebook."""
         folder = self.folder("source")
-        return sorted(path.parent.name for path in folder.glob("*/*.ipynb") if path.stem == path.parent.name)
+        return sorted({path.parent.name for path in folder.glob("[!.]*/[!.]*.ipynb")})
+
+    def notebook_names(self, lab: str) -> list[str]:
+        """Return the names of a lab's source notebooks, without .ipynb. Of several, only graded ones count."""
+        paths = sorted((self.folder("source") / lab).glob("[!.]*.ipynb"))
+        graded = [path for path in paths if len(paths) == 1 or _has_points(path)]
+        return [path.stem for path in graded]
+
+    def notebook_name(self, lab: str) -> str:
+        """Return the name of a lab's notebook. In an assignment made in formgrader, it may differ from the lab's."""
+        names = self.notebook_names(lab)
+        return lab if lab in names or not names else names[0]
 
     def lab(self, name: str) -> str:
         """Return the full name of a lab, such as lab01-framing for lab01.
@@ -100,9 +113,13 @@ class Course:
         Raises:
             CourseError: There is no such lab.
         """
-        for lab in (labs := self.labs()):
-            if name in (lab, short_name(lab)):
+        if name in (labs := self.labs()):
+            return name
+        match [lab for lab in labs if name == lab.split("-")[0]]:
+            case [lab]:
                 return lab
+            case [_, *_] as several:
+                raise CourseError(f"{name!r} could mean {' or '.join(several)}. Use the full name.")
         raise CourseError(f"There is no lab called {name!r}. Available labs: {', '.join(labs) or 'none'}.")
 
     @classmethod
@@ -135,8 +152,17 @@ def open_course(start: Path | None = None) -> Course:
 
 
 def short_name(lab: str) -> str:
-    """Return the short name of a lab, such as lab01 for lab01-framing."""
-    return lab.split("-")[0]
+    """Return the short name of a lab, such as lab01 for lab01-framing. Other names have no short form."""
+    return lab.split("-")[0] if re.match(r"lab\d\d-", lab) else lab
+
+
+def _has_points(notebook: Path) -> bool:
+    """Return whether a notebook has a graded cell. A damaged one may have, so it counts too."""
+    try:
+        cells = json.loads(notebook.read_bytes())["cells"]
+        return any(cell["metadata"].get("nbgrader", {}).get(key) for cell in cells for key in ("grade", "task"))
+    except (OSError, ValueError, LookupError, TypeError, AttributeError):
+        return True
 
 
 def mistake(error: Exception) -> str:

@@ -191,7 +191,7 @@ def _write(
 
 
 def _choose_students(course: Course, lab: str, students: tuple[str, ...]) -> list[str]:
-    submitters = submissions(course.folder("submitted"), lab)
+    submitters = submissions(course.folder("submitted"), lab, course.labs())
     if not submitters and (invalid := invalid_folders(course.folder("submitted"), lab)):
         raise CourseError(f"The only submissions are in {', '.join(map(repr, invalid))}. {INVALID_FOLDER}")
     if not submitters:

@@ -74,7 +74,7 @@ def submitted_notebook(session: Session, source: Source, student: str, timestamp
         session.flush()
     submission.timestamp = timestamp
     notebook = session.scalars(
-        select(Notebook).where(Notebook.assignment_id == assignment.id, Notebook.name == source.lab)
+        select(Notebook).where(Notebook.assignment_id == assignment.id, Notebook.name == source.notebook_name)
     ).one()
     return _ensure_rows(session, submission, notebook)
 
@@ -108,7 +108,7 @@ def write_grades(
         name = grade.cell.name
         if name in by_name:
             _score(grade, by_name[name].points, same)
-        elif name in review_reasons and name not in checks:
+        elif (name in review_reasons and name not in checks) or is_task(source.released_cells[name]):
             _score(grade, None, same)
         elif name not in checks:
             _score(grade, determine_grade(cells[name])[0] if name in cells else unread, same)

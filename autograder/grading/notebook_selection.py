@@ -18,7 +18,7 @@ def choose_notebook(submitted: Submitted, source: Source) -> None:
     files, then those whose name mentions the lab, then the one with the most edited cells. If the work may be in a
     notebook that cannot be read, the submission is held for review, because an untouched copy would simply score zero.
     """
-    usual = f"{source.lab}/{source.lab}.ipynb"
+    usual = f"{source.lab}/{source.notebook_name}.ipynb"
     if not submitted.notebooks or (list(submitted.notebooks) == [usual] and not submitted.reason):
         return
     counts = {path: _count_edited_cells(content, source) for path, content in submitted.notebooks.items()}
@@ -39,7 +39,7 @@ def choose_notebook(submitted: Submitted, source: Source) -> None:
         chosen = next(filter(names_lab, damaged), chosen if edited[chosen] else damaged[0])
     submitted.choose(chosen)
     if chosen != usual and chosen not in damaged:
-        why = f": nothing was written in {source.lab}.ipynb" if counts.get(usual) == 0 else ""
+        why = f": nothing was written in {source.notebook_name}.ipynb" if counts.get(usual) == 0 else ""
         submitted.notes.append(f"{_display_path(chosen, source)} was graded{why}.")
     for path in sorted(edited):
         if path != chosen and (edited[path] or path in damaged):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from glob import escape
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +30,7 @@ def write_page(template: str, path: Path, **values: Any) -> Path:
 
 def graded_notebooks(course: Course, lab: str) -> Iterator[tuple[str, NotebookNode]]:
     """Yield each student's graded notebook without its outputs. A notebook that cannot be read has no cells."""
-    for path in sorted(course.folder("autograded").glob(f"*/{lab}/{lab}.ipynb")):
+    for path in sorted(course.folder("autograded").glob("*/" + escape(f"{lab}/{course.notebook_name(lab)}.ipynb"))):
         try:
             content = without_outputs(path.read_bytes())
         except OSError:

@@ -1,6 +1,7 @@
 """The first phase of grading: turn a submission into a job, or refuse it with a reason. No student code runs here.
 
-Locked cells are restored to their released form, so hidden tests never come near student code.
+Locked cells are restored to their released form, so the hidden part of a check never comes near student code. The
+hidden part of an ordinary nbgrader test has to run next to that code, and travels separately in the job.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from dataclasses import dataclass, field, replace
 import nbformat
 from nbformat import NotebookNode
 
-from autograder.grading.edits import added_text, is_written, name_of
+from autograder.grading.edits import added_text, compare, is_written, name_of
 from autograder.grading.late_penalty import parse_timestamp
 from autograder.grading.notebook_selection import choose_notebook
 from autograder.grading.recovery import recover_code, remove, unchecked_code
@@ -99,6 +100,7 @@ def prepare(source: Source, student: str, submitted: Submitted | None = None) ->
             limits=source.course.limits,
             isolation=source.course.isolation,
             imports=source.imports,
+            tests=tuple(source.tests.values()),
         )
         return Prepared(job, submitted.digest, submitted.timestamp, (*submitted.notes, *notes), review_reasons)
     return Refused(
@@ -109,7 +111,8 @@ def prepare(source: Source, student: str, submitted: Submitted | None = None) ->
 def submission_of(source: Source, student: str) -> Submitted:
     """Read a student's submission, and choose the notebook to grade."""
     course = source.course
-    submitted = read_submission(course.folder("submitted"), student, source.lab, list(course.directory.ignore))
+    ignore = list(course.directory.ignore)
+    submitted = read_submission(course.folder("submitted"), student, source.lab, ignore, course.labs())
     choose_notebook(submitted, source)
     if submitted.timestamp and parse_timestamp(submitted.timestamp) is None:
         submitted.notes.append(INVALID_TIMESTAMP_NOTE)
@@ -118,7 +121,7 @@ def submission_of(source: Source, student: str) -> Submitted:
 
 def _files(source: Source, student_files: dict[str, bytes]) -> tuple[tuple[str, bytes], ...]:
     """Merge the student's files with the lab's, leaving out those whose paths conflict."""
-    reserved = (*source.files, f"{source.lab}.html")  # The last one is the feedback page.
+    reserved = (*source.files, f"{source.notebook_name}.html")  # The last one is the feedback page.
     compatible = {
         name: content
         for name, content in student_files.items()
@@ -142,8 +145,8 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     moved += [name for name, reason in review_reasons.items() if reason == MOVED]
     notes = [f"The work for {', '.join(moved)} was found in other cells and moved into place."] if moved else []
     notes += [f"{name}: {reason}" for name, reason in review_reasons.items() if reason != MOVED]
-    notes += _restore_cells(notebook, source.released_cells)
-    review_reasons.update(unchecked_code(notebook, released, source.questions, submitted.files))
+    notes += _restore_cells(notebook, source)
+    review_reasons.update(unchecked_code(notebook, released, source.checks, submitted.files))
     notebook = source.sanitize(notebook)
     for cell in notebook.cells:
         name = cell.metadata.get("nbgrader", {}).get("grade_id")
@@ -152,11 +155,12 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     return notebook, notes, review_reasons
 
 
-def _restore_cells(notebook: NotebookNode, wanted: dict[str, NotebookNode]) -> Iterator[str]:
+def _restore_cells(notebook: NotebookNode, source: Source) -> Iterator[str]:
     """Restore the type, metadata and presence of nbgrader's cells, and yield a note on each change.
 
     This runs before nbgrader's preprocessors, which restore sources but fail on a wrong type or wrong metadata.
     """
+    wanted = source.released_cells
     yield from _deduplicate_cells(notebook, wanted)
     present = {name: cell for cell in notebook.cells if (name := name_of(cell))}
     current: NotebookNode | None = None
@@ -167,6 +171,8 @@ def _restore_cells(notebook: NotebookNode, wanted: dict[str, NotebookNode]) -> I
                 continue
             yield f"The cell {name} was missing and has been restored."
             place = 0 if current is None else 1 + next(i for i, cell in enumerate(notebook.cells) if cell is current)
+            if name in source.tests:
+                place = _place_for_test(notebook, source.released, original, place)
             present[name] = NEW_CELL[original.cell_type](original.source)
             notebook.cells.insert(place, present[name])
         current = present[name]
@@ -180,6 +186,15 @@ def _restore_cells(notebook: NotebookNode, wanted: dict[str, NotebookNode]) -> I
         elif original.metadata.nbgrader.locked and current.source != original.source:
             yield f"The locked cell {name} was edited and has been restored."
         current.metadata.update(copy.deepcopy(original.metadata))
+
+
+def _place_for_test(notebook: NotebookNode, released: NotebookNode, test: NotebookNode, earliest: int) -> int:
+    """Return the index of the first cell that follows a test in the lab. The test may need any cell before that."""
+    position = next(index for index, cell in enumerate(released.cells) if cell is test)
+    for index, cell in enumerate(notebook.cells[earliest:], earliest):
+        if cell.source.strip() and (compare(cell, released).position or 0) > position:
+            return index
+    return len(notebook.cells)
 
 
 def _deduplicate_cells(notebook: NotebookNode, wanted: dict[str, NotebookNode]) -> Iterator[str]:

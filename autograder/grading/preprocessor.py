@@ -1,7 +1,7 @@
 """Record the judge's grades when `nbgrader autograde` or formgrader's Autograde button is used.
 
-`nbgrader_config.py` replaces nbgrader's `SaveAutoGrades` with `SaveJudgedGrades`. A grade therefore never depends on
-what a cell printed, no matter how grading was started.
+`nbgrader_config.py` replaces nbgrader's `SaveAutoGrades` with `SaveJudgedGrades`. The grade for a check therefore never
+depends on what a cell printed, no matter how grading was started.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+import nbformat
 from nbformat import NotebookNode
-from nbgrader.preprocessors import NbGraderPreprocessor
+from nbgrader.preprocessors import NbGraderPreprocessor, SaveAutoGrades
 from nbgrader.utils import compute_checksum
 
 from autograder.grading.course import Course
@@ -19,12 +20,14 @@ from autograder.grading.deadlines import read_deadlines
 from autograder.grading.folders import neutralize_markup
 from autograder.grading.gradebook import open_gradebook
 from autograder.grading.prepare import Prepared, prepare, submission_of
+from autograder.grading.questions import questions_of
 from autograder.grading.record import Recorder
 from autograder.grading.register import register
 from autograder.grading.run import same_seeds
 from autograder.grading.score_validation import apply_review_reasons, validate_score
 from autograder.grading.source import Source, open_source
 from autograder.jobs import Question, QuestionGrade, Result, needs_manual_review
+from autograder.judge.cell_tests import grade_test
 from autograder.notebooks.graded import insert_reports, note_version
 from autograder.notebooks.sanitize import sanitize_text_cells
 
@@ -37,6 +40,16 @@ class SaveJudgedGrades(NbGraderPreprocessor):
     def preprocess(self, nb: NotebookNode, resources: dict[str, Any]) -> tuple[NotebookNode, dict[str, Any]]:
         names = resources["nbgrader"]
         course = Course.of(self.config)
+        if _is_multipart_without_checks(course, names["assignment"]):
+            nb, resources = SaveAutoGrades(parent=self).preprocess(nb, resources)
+            source_folder = course.folder("source") / names["assignment"]
+            provided = {path.relative_to(source_folder).as_posix() for path in source_folder.rglob("*")}
+            neutralize_markup(Path(resources["metadata"]["path"]), provided)
+            sanitize_text_cells(nb)
+            return nb, resources
+        if course.notebook_name(names["assignment"]) != names["notebook"]:  # a notebook without graded cells
+            sanitize_text_cells(nb)
+            return nb, resources
         with open_source(course, names["assignment"]) as source, open_gradebook(course) as book:
             for message in register(source, book):
                 self.log.warning(message)
@@ -56,15 +69,29 @@ class SaveJudgedGrades(NbGraderPreprocessor):
             return _prepare_for_display(nb, source, grades), resources
 
 
+def _is_multipart_without_checks(course: Course, lab: str) -> bool:
+    """Return whether an assignment has several notebooks and only ordinary tests, which nbgrader scores by itself."""
+    paths = [course.folder("source") / lab / f"{name}.ipynb" for name in course.notebook_names(lab)]
+    cells = (cell for path in paths for cell in nbformat.read(path, as_version=4).cells)
+    return len(paths) > 1 and all(question.is_test for question in questions_of(cells, lab, b""))
+
+
 def _judge(nb: NotebookNode, source: Source, questions: tuple[Question, ...]) -> tuple[QuestionGrade, ...]:
     """Return a grade for each question. A question whose check cell is missing or modified is held for review."""
     cells = {name: cell for cell in nb.cells if (name := cell.metadata.get("nbgrader", {}).get("grade_id"))}
     intact = tuple(
-        question for question in questions if question.grade_id in cells and _is_unmodified(cells[question.grade_id])
+        question
+        for question in questions
+        if question.grade_id in cells and _is_unmodified(cells[question.grade_id], source)
     )
-    course = source.course
+    course, checks = source.course, tuple(question for question in intact if not question.is_test)
     judge = import_module("autograder.execute").judge_notebook  # Load the judge only when it is needed.
-    grades: tuple[QuestionGrade, ...] = judge(nb, intact, course.limits, course.isolation)
+    grades: tuple[QuestionGrade, ...] = judge(nb, checks, course.limits, course.isolation) if checks else ()
+    grades += tuple(
+        grade_test(question, source.tests[question.grade_id], cells[question.grade_id].outputs)
+        for question in intact
+        if question.is_test
+    )
     result = Result("", source.lab, b"", grades, (), 0.0)
     return tuple(
         validate_score(question, result) if question in intact else needs_manual_review(question, CHANGED)
@@ -72,7 +99,9 @@ def _judge(nb: NotebookNode, source: Source, questions: tuple[Question, ...]) ->
     )
 
 
-def _is_unmodified(cell: NotebookNode) -> bool:
+def _is_unmodified(cell: NotebookNode, source: Source) -> bool:
+    if test := source.tests.get(cell.metadata.nbgrader.grade_id):
+        return bool(cell.cell_type == "code" and cell.source.endswith(test.source))  # A restored cell has a notice.
     return bool(cell.metadata.nbgrader.get("checksum") == compute_checksum(cell))
 
 
@@ -83,6 +112,6 @@ def _prepare_for_display(nb: NotebookNode, source: Source, grades: tuple[Questio
         if name in source.released_cells and cell.metadata.nbgrader.get("locked"):
             cell.source = source.released_cells[name].source
     insert_reports(nb, grades)
-    note_version(nb, grades, source.checks_version)
+    note_version(nb, (grade for grade in grades if grade.grade_id not in source.tests), source.checks_version)
     sanitize_text_cells(nb)
     return nb

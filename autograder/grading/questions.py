@@ -1,6 +1,7 @@
 """Find the graded questions of a lab. They are read from the instructor's source, never from a submission.
 
-A graded code cell calls `check("lab01", Decoder, seed=seed, size=size)`. The cell is parsed, not run.
+A graded code cell is a check if it calls `check("lab01", Decoder, seed=seed, size=size)`, and an ordinary nbgrader test
+otherwise. The cell is parsed, not run.
 """
 
 from __future__ import annotations
@@ -17,6 +18,8 @@ from autograder.grading.course import CourseError
 from autograder.jobs import Question
 
 DEFAULT_SIZE = 2  # the `size` of a check whose hidden region does not set one
+LAB_NAME = re.compile(r"lab\d\d\b")
+CHECK_CALL = re.compile(r"""^[^#\n]*(?<![\w.])check\(\s*["']lab\d\d\b""", re.MULTILINE)
 HIDDEN = re.compile(r"### BEGIN HIDDEN TESTS[^\n]*\n(.*?)### END HIDDEN TESTS", re.DOTALL)
 
 
@@ -40,8 +43,19 @@ def seed_for(assignment: str, grade_id: str, secret: bytes) -> int:
 def _question(cell: Any, assignment: str, secret: bytes) -> Question:
     settings = cell.metadata["nbgrader"]
     name = settings["grade_id"]
-    tree = ast.parse(cell.source)
-    calls = list(_checks(tree))
+    try:
+        calls = list(_checks(ast.parse(cell.source)))
+    except SyntaxError as error:
+        if CHECK_CALL.search(cell.source):
+            raise CourseError(f"{assignment}: the check cell {name!r} is not plain Python: {error.msg}.") from None
+        calls = []  # An ordinary test may use IPython's magics.
+    if not calls:
+        return Question(name, "", (), float(settings["points"]), 0, 0)
+    if any(re.search(r"^\s*assert\b", region, re.MULTILINE) for region in HIDDEN.findall(cell.source)):
+        raise CourseError(
+            f"{assignment}: the cell {name!r} calls check(), so its hidden assert statements would never run. "
+            "Move them to a test cell of their own."
+        )
     if len(calls) != 1:
         raise CourseError(
             f'{assignment}: the graded cell {name!r} has {len(calls)} calls of check("labNN", ...), but it needs one.'
@@ -55,8 +69,10 @@ def _question(cell: Any, assignment: str, secret: bytes) -> Question:
 
 def _checks(tree: ast.Module) -> Iterator[ast.Call]:
     for node in ast.walk(tree):
-        if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "check":
-            yield node
+        match node:  # An ordinary test may call a function of its own that is also named check.
+            case ast.Call(func=ast.Name(id="check"), args=[ast.Constant(value=str(lab)) | ast.Name(id=lab), *_]):
+                if LAB_NAME.match(lab.replace("_", "-")):
+                    yield node
 
 
 def _name_or_string(node: ast.expr, where: str) -> str:

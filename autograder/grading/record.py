@@ -60,7 +60,8 @@ class Recorder:
             notebook = graded_notebook(job.notebook, result.notebook, grades)
         else:
             insert_reports(notebook, grades)
-        note_version(notebook, grades, self.source.checks_version)
+        checked = (grade for grade in grades if grade.grade_id not in self.source.tests)
+        note_version(notebook, checked, self.source.checks_version)
         self._write_files(job.student, notebook, dict(job.files), prepared.timestamp)
         notes = (*prepared.notes, *result.notes)
         with self.book.transaction() as session:
@@ -165,7 +166,8 @@ class Recorder:
         return self._notebook_of(student).is_file()
 
     def _notebook_of(self, student: str) -> Path:
-        return self.source.course.folder("autograded") / student / self.source.lab / f"{self.source.lab}.ipynb"
+        folder = self.source.course.folder("autograded") / student / self.source.lab
+        return folder / f"{self.source.notebook_name}.ipynb"
 
     def _read_notebook(self, student: str) -> NotebookNode | None:
         try:

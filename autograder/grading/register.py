@@ -44,7 +44,9 @@ def register(source: Source, book: Gradebook) -> list[str]:
     """
     wanted, db_url = _current_cells(source), source.course.db_url
     with book.transaction() as session:
-        notebook = _notebook(session, source.lab)
+        notebook = _notebook(session, source)
+        if notebook is not None:
+            notebook.name = source.notebook_name
         if notebook is not None and _describe(notebook) == wanted:
             return []
         if notebook is not None and notebook.submissions:
@@ -60,7 +62,7 @@ def register(source: Source, book: Gradebook) -> list[str]:
 def has_other_points(source: Source, book: Gradebook) -> bool:
     """Return whether the gradebook and the lab differ in their cells or points."""
     with book.transaction() as session:
-        notebook = _notebook(session, source.lab)
+        notebook = _notebook(session, source)
         return notebook is None or _points(_describe(notebook)) != _points(_current_cells(source))
 
 
@@ -68,8 +70,10 @@ def _points(cells: Cells) -> dict[tuple[Any, str], float | None]:
     return {key: columns.get("max_score") for key, columns in cells.items()}
 
 
-def _notebook(session: Session, lab: str) -> Any:
-    return session.scalar(select(Notebook).join(Assignment).where(Notebook.name == lab, Assignment.name == lab))
+def _notebook(session: Session, source: Source) -> Any:
+    """Return the row of a lab's notebook. If the lab has only one, it may still have the notebook's former name."""
+    rows = session.scalars(select(Notebook).join(Assignment).where(Assignment.name == source.lab)).all()
+    return next((row for row in rows if len(rows) == 1 or row.name == source.notebook_name), None)
 
 
 def _rows(notebook: Any) -> dict[tuple[Any, str], Any]:
@@ -88,7 +92,7 @@ def _current_cells(source: Source) -> Cells:
     engine = create_engine(source.db_url)
     try:
         with Session(engine) as session:
-            return _describe(_notebook(session, source.lab))
+            return _describe(_notebook(session, source))
     finally:
         engine.dispose()
 

@@ -133,7 +133,7 @@ def _student_readme(readme: bytes, guide: bytes) -> bytes:
 
 
 def _files_under(root: Path, folder: Path) -> Iterator[Path]:
-    labs = {path.stem.removesuffix(".ipynb") for path in root.glob("solutions/*/*.ipynb")}
+    labs = {path.parent.name for path in root.glob("solutions/*/*.ipynb")}
     for path in sorted(folder.rglob("*")):
         inside = path.relative_to(root).parts
         if (

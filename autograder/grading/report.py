@@ -6,18 +6,20 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import nbformat
 from nbgrader.api import Student
 from sqlalchemy import select
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.edits import is_pristine, name_of
 from autograder.grading.gradebook import RecordedSubmission, open_gradebook
+from autograder.grading.groups import read_partners
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.pages import graded_notebooks, write_page
 from autograder.grading.similarity import groups, similar
+from autograder.grading.source import released_notebook
 from autograder.grading.staleness import stale_warnings
 from autograder.grading.versions import students_by_version
+from autograder.jobs import TEST_SUFFIX
 from autograder.mutants import mutants_of
 from ds101.labs.specification import display_name_of
 
@@ -49,10 +51,13 @@ def write_report(course: Course, name: str, output: Path | None) -> Path:
             waiting = [row.student_id for row in submissions if row.needs_manual_grade]
     if not graded:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
-    released = nbformat.read(course.folder("release") / lab / f"{lab}.ipynb", as_version=4)
+    released = released_notebook(course, lab)
     # Both forms, so that n-grams that span two provided cells are excluded whether or not cell IDs survived.
     provided = "\n".join([_code(released), *(cell.source for cell in released.cells if cell.cell_type == "code")])
     code = {student: _code(notebook) for student, notebook in graded_notebooks(course, lab) if student in graded}
+    partners = read_partners(course, lab)
+    # A group is compared as one author, so that its members are not reported for having the same code.
+    code = {"+".join(partners.get(student, (student,))): text for student, text in code.items()}
     return write_page(
         "report.html.j2",
         path,
@@ -99,10 +104,11 @@ def _likely_bugs(lab: str, graded: Mapping[str, RecordedSubmission]) -> Iterator
     """Yield the known bugs that break exactly the same properties as some solutions."""
     by_broken: dict[frozenset[str], list[str]] = {}
     for student, recorded in sorted(graded.items()):
-        if broken := frozenset(title for title, verdict in _verdicts(recorded) if verdict == "broken"):
+        titles = (title for title, verdict in _verdicts(recorded) if verdict == "broken")
+        if broken := frozenset(title for title in titles if not title.endswith(TEST_SUFFIX)):
             by_broken.setdefault(broken, []).append(student)
     try:
-        known = mutants_of(lab)
+        known = mutants_of(lab) if by_broken else ()
     except ModuleNotFoundError:  # A lab that the instructor added may have no mutants.
         known = ()
     for broken, students in sorted(by_broken.items(), key=lambda item: -len(item[1])):

@@ -9,6 +9,7 @@ from __future__ import annotations
 import ast
 import copy
 import logging
+import shlex
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -19,16 +20,18 @@ from typing import Any
 
 import nbformat
 from nbformat import NotebookNode
-from nbgrader.api import Base, Gradebook
+from nbgrader.api import Base, Gradebook, SourceCell
 from nbgrader.converters import Autograde, GenerateAssignment
+from nbgrader.preprocessors import IgnorePattern, LimitOutput
 from nbgrader.utils import find_all_files
-from sqlalchemy import create_engine
+from sqlalchemy import create_engine, select
 from traitlets.config import Config
 
 from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.edits import name_of
 from autograder.grading.fingerprints import fingerprint, lab_code
-from autograder.grading.questions import questions_of
-from autograder.jobs import Question
+from autograder.grading.questions import is_autograded, questions_of
+from autograder.jobs import CellTest, Question
 from autograder.sandbox.folders import temporary
 from ds101.labs.checks_version import checks_version
 from ds101.labs.points import checked_properties
@@ -51,8 +54,36 @@ class Source:
     db_url: str  # the temporary gradebook, which contains only this lab
 
     @cached_property
+    def notebook_name(self) -> str:
+        return self.course.notebook_name(self.lab)
+
+    @cached_property
     def questions(self) -> tuple[Question, ...]:
         return questions_of(self.notebook.cells, self.lab, self.course.secret)
+
+    @cached_property
+    def checks(self) -> tuple[Question, ...]:
+        """The questions that are graded by properties."""
+        return tuple(question for question in self.questions if not question.is_test)
+
+    @cached_property
+    def tests(self) -> dict[str, CellTest]:
+        """The ordinary nbgrader tests by `grade_id`, with the code that `nbgrader autograde` would run."""
+        engine = create_engine(self.db_url)
+        with engine.connect() as connection:
+            code = {row.name: row.source for row in connection.execute(select(SourceCell.name, SourceCell.source))}
+        engine.dispose()
+        ignore, limit = (_instantiate(kind, self.course.config) for kind in (IgnorePattern, LimitOutput))
+        return {
+            name: CellTest(
+                name,
+                code[name],
+                _lines(code[name]) - _lines(self.released_cells[name].source),
+                ignore.pattern if ignore.enabled else "",
+                limit.max_lines if limit.enabled else -1,
+            )
+            for name in (question.grade_id for question in self.questions if question.is_test)
+        }
 
     @property
     def checks_version(self) -> int:
@@ -60,31 +91,41 @@ class Source:
 
     @cached_property
     def weights(self) -> dict[str, dict[str, int]]:
-        """The points of each property, by check and title."""
-        return {
+        """The points of each property, by check and title. An ordinary test has no properties."""
+        return {question.grade_id: {} for question in self.questions} | {
             question.grade_id: {
                 checked.title: checked.points
                 for checked in checked_properties(question.lab, question.parts, question.only)
             }
-            for question in self.questions
+            for question in self.checks
         }
 
     @cached_property
     def fingerprints(self) -> dict[str, str]:
-        """For each check, a hash of the instructor's code and data that its result depends on."""
+        """For each question, a hash of the instructor's code and data that its result depends on."""
         locked = [
             cell.source
             for name, cell in self.released_cells.items()
             if cell.cell_type == "code" and cell.metadata.nbgrader.locked and name not in self.weights
         ]
-        labs = sorted({short_name(question.lab) for question in self.questions})
+        labs = sorted({short_name(question.lab) for question in self.checks})
         shared = fingerprint([self.imports, *locked, *(code for lab in labs for code in lab_code(lab))], self.files)
-        return {question.grade_id: fingerprint([repr((shared, question.size))], {}) for question in self.questions}
+        checks = {question.grade_id: fingerprint([repr((shared, question.size))], {}) for question in self.checks}
+        # A test is hashed as data, because any string in it may be an expected result.
+        return checks | {
+            name: fingerprint([], {"lab": shared.encode(), "test": test.source.encode()})
+            for name, test in self.tests.items()
+        }
 
     @cached_property
     def imports(self) -> str:
-        """The import statements of the code cells that the lab provides."""
-        cells = [cell for cell in self.released.cells if cell.cell_type == "code"]
+        """The import statements of the code cells that the lab provides.
+
+        An assignment without checks has none, so that its notebook runs just as it does under nbgrader.
+        """
+        if not self.checks:
+            return ""
+        cells = [cell for cell in self.released.cells if cell.cell_type == "code" and name_of(cell) not in self.tests]
         provided = [cell for cell in cells if not cell.metadata.get("nbgrader", {}).get("solution")]
         return "\n".join(statement for cell in provided for statement in imports_in(cell.source))
 
@@ -112,8 +153,9 @@ class Source:
         return [_instantiate(kind, config) for kind in classes]
 
     def _run(self, preprocessors: list[Any], notebook: NotebookNode, db_url: str) -> NotebookNode:
-        names = {"assignment": self.lab, "notebook": self.lab, "student": ".", "db_url": db_url}
+        names = {"assignment": self.lab, "notebook": self.notebook_name, "student": ".", "db_url": db_url}
         resources: Resources = {"nbgrader": names, "unique_key": self.lab, "output_files_dir": f"{self.lab}_files"}
+        resources["metadata"] = {"path": str(self.course.folder("source") / self.lab)}
         for preprocessor in preprocessors:
             notebook, resources = preprocessor(notebook, resources)
         return notebook
@@ -127,9 +169,17 @@ def open_source(course: Course, lab: str) -> Iterator[Source]:
         CourseError: The source is missing or invalid.
     """
     folder = course.folder("source") / lab
+    if len(names := course.notebook_names(lab)) > 1:
+        raise CourseError(
+            f"{lab} has {len(names)} graded notebooks ({', '.join(names)}), but ds101 grades one per assignment. "
+            f"Move each to its own folder in {folder.parent.name}/. If none of them calls check(), you can instead "
+            f"run `nbgrader autograde {shlex.quote(lab)}`, which uses the same sandbox."
+        )
     with temporary() as scratch, quiet():
         db_url = f"sqlite:///{scratch / 'source.db'}"
-        notebook = _read(folder / f"{lab}.ipynb")
+        notebook = _read(folder / f"{course.notebook_name(lab)}.ipynb")
+        if (language := notebook.metadata.get("kernelspec", {}).get("language", "python")).lower() != "python":
+            raise CourseError(f"{lab} is written in {language}, but ds101 can only grade Python notebooks.")
         files = {
             path.relative_to(folder).as_posix(): path.read_bytes()
             for path in map(Path, find_all_files(str(folder), [*course.directory.ignore, "*.ipynb"]))
@@ -143,14 +193,24 @@ def open_source(course: Course, lab: str) -> Iterator[Source]:
         except Exception as error:
             reason = next(iter(str(error).splitlines()), type(error).__name__)
             raise CourseError(f"nbgrader cannot generate {lab} from its source: {reason}") from error
+        for cell in filter(is_autograded, released.cells):
+            cell.metadata.nbgrader.locked = True  # nbgrader treats these cells as locked, whatever this field says.
         source = Source(course, lab, notebook, released, files, db_url)
         _check_points(source)
         yield source
 
 
+def released_notebook(course: Course, lab: str) -> NotebookNode:
+    """Return a lab's released notebook, which is derived from the source if it has not been generated."""
+    if (path := course.folder("release") / lab / f"{course.notebook_name(lab)}.ipynb").is_file():
+        return _read(path)
+    with open_source(course, lab) as source:
+        return source.released
+
+
 def _check_points(source: Source) -> None:
     """Refuse a lab in which a perfect solution would not get exactly the points of each check cell."""
-    for question in source.questions:
+    for question in source.checks:
         if (total := sum(source.weights[question.grade_id].values())) != question.points:
             raise CourseError(
                 f"The cell {question.grade_id} of {source.lab} is worth {question.points:g} points, but its properties "
@@ -181,6 +241,10 @@ def _read(path: Path) -> NotebookNode:
         raise CourseError(f"Cannot read {path} ({error.strerror}). Run `make notebooks`.") from error
     except (ValueError, nbformat.ValidationError) as error:
         raise CourseError(f"{path} is not a valid notebook. Run `make notebooks`.") from error
+
+
+def _lines(code: str) -> frozenset[str]:
+    return frozenset(filter(None, map(str.strip, code.splitlines())))
 
 
 def _generators(course: Course) -> list[Any]:

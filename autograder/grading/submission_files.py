@@ -7,7 +7,7 @@ import os
 import posixpath
 import stat
 import zlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from hashlib import sha256
@@ -88,9 +88,12 @@ class Submitted:
         self.timestamp = next((self.timestamps[folder] for folder in folders if folder in self.timestamps), "")
 
 
-def submissions(submitted: Path, lab: str) -> list[str]:
-    """Return the sorted IDs of the students who have submitted a lab. See also `invalid_folders`."""
-    return sorted(name for name in _folders_with(submitted, lab) if _is_student_id(name))
+def submissions(submitted: Path, lab: str, labs: Collection[str] = ()) -> list[str]:
+    """Return the sorted IDs of the students who have submitted a lab. See also `invalid_folders`.
+
+    A folder that is named after another of the course's `labs` does not count, however similar the names are.
+    """
+    return sorted(name for name in _folders_with(submitted, lab, labs) if _is_student_id(name))
 
 
 def invalid_folders(submitted: Path, lab: str) -> list[str]:
@@ -112,7 +115,9 @@ def unknown_entries(submitted: Path, labs: list[str]) -> Iterator[tuple[str, lis
             yield folder.name, names[:3]
 
 
-def read_submission(submitted: Path, student: str, lab: str, ignore: list[str]) -> Submitted:
+def read_submission(
+    submitted: Path, student: str, lab: str, ignore: list[str], labs: Collection[str] = ()
+) -> Submitted:
     """Read a student's submission. Whatever is wrong with it is reported in the result, not raised.
 
     Args:
@@ -120,12 +125,13 @@ def read_submission(submitted: Path, student: str, lab: str, ignore: list[str]) 
         student: The name of the student's folder.
         lab: The full name of the lab.
         ignore: Patterns for the names of files that are not part of a submission.
+        labs: The names of all labs in the course.
     """
     result, skipped = Submitted(), list[str]()
     try:
         with open_folder(submitted) as top, open_folder(student, top) as student_folder:
             names = visible_names(student_folder)
-            entries = sorted((name for name in names if mentions_lab(name, lab)), key=lambda name: (name != lab, name))
+            entries = sorted(_entries(names, lab, labs), key=lambda name: (name != lab, name))
             loose = [name for name in entries if is_notebook(name) or _is_regular(student_folder, name)]
             for place in [name for name in entries if name not in loose] if names else [lab]:
                 with open_folder(place, student_folder) as folder:
@@ -165,18 +171,26 @@ def _is_regular(folder: int, name: str) -> bool:
     return stat.S_ISREG(file_mode(folder, name))
 
 
-def _folders_with(submitted: Path, lab: str) -> Iterator[str]:
+def _entries(names: Iterable[str], lab: str, labs: Collection[str]) -> list[str]:
+    """Return the names that mention a lab, except those of other labs: quiz2 is not a submission for quiz."""
+    others = set(labs) - {lab}
+    return [
+        name for name in names if (name == lab or mentions_lab(name, lab)) and name.removesuffix(".ipynb") not in others
+    ]
+
+
+def _folders_with(submitted: Path, lab: str, labs: Collection[str] = ()) -> Iterator[str]:
     try:
         names = os.listdir(submitted) if submitted.is_dir() else []
     except PermissionError:
         raise CourseError(f"You do not have permission to read {submitted}. Check its permissions.") from None
-    return (name for name in names if name not in NOT_STUDENTS and _contains(submitted / name, lab))
+    return (name for name in names if name not in NOT_STUDENTS and _contains(submitted / name, lab, labs))
 
 
-def _contains(folder: Path, lab: str) -> bool:
+def _contains(folder: Path, lab: str, labs: Collection[str]) -> bool:
     """Return whether a student's folder contains a lab. An unreadable folder counts, so it is reported later."""
     try:
-        return any(mentions_lab(name, lab) for name in os.listdir(folder))
+        return bool(_entries(os.listdir(folder), lab, labs))
     except PermissionError:
         return True
     except OSError:

@@ -16,6 +16,7 @@ get stubs that send each event to a sandbox and apply the effects that come back
 - solution.py           reading an exported solution and creating stubs for its parts
 - time_limit.py         a time limit for a block of code
 - scoring.py            grading one question
+- cell_tests.py         scoring an ordinary nbgrader test by its cell's outputs
 - interruptions.py      flagging a grade for manual review if the solution needs a cell that did not finish
 - notebook.py           running a whole notebook and grading the solutions that it exports
 """

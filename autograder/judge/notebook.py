@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 from importlib import import_module
@@ -25,6 +26,7 @@ from autograder.jobs import (
     needs_manual_review,
     without_verdicts,
 )
+from autograder.judge.cell_tests import grade_test
 from autograder.judge.errors import ProtocolError
 from autograder.judge.interruptions import hold_interrupted
 from autograder.judge.sandbox_pool import SandboxPool
@@ -32,12 +34,13 @@ from autograder.judge.scoring import judge_in_pool, with_dependency_hints
 from autograder.judge.solution import Solution, read_solution
 from autograder.judge.untrusted_text import printable
 from autograder.notebooks.sanitize import sanitize_outputs
-from autograder.sandbox.notebook_runner import run_notebook
+from autograder.sandbox.notebook_runner import CellRun, ExecutedNotebook, run_notebook
 from ds101.labs.export_solution import MIME
 from ds101.labs.missing_packages import WARNING_PATTERN
 from ds101.labs.specification import find_lab
 
 GradingTask = tuple[Question, Solution | None, str]  # The string explains why the solution is missing, if it is.
+NO_MODULE = re.compile(r"No module named '([\w.]{1,80})'")
 NOT_INSTALLED = "{} is not installed on the grading machine. See docs/instructors/setup.md for how to add packages."
 
 
@@ -53,30 +56,59 @@ def warm_up(lab: str) -> None:
 def execute(job: Job) -> Result:
     """Run a job's notebook, grade its solutions, and return the executed notebook with the grades."""
     started = time.monotonic()
-    executed = run_notebook(job.notebook, job.files, job.limits, job.isolation, job.imports)
+    sources = {test.grade_id: test.source for test in job.tests}
+    executed = run_notebook(job.notebook, job.files, job.limits, job.isolation, job.imports, sources)
+    missing_packages = _missing_packages(executed.notebook)
+    tested = tuple(_grade_tests(job, executed))
     if executed.kernel_answered:
         grades = judge_notebook(
             executed.notebook,
-            job.questions,
+            [question for question in job.questions if not question.is_test],
             job.limits,
             job.isolation,
             executed.notes,
             job.alone,
             job.parallel_questions,
         )
+        by_name = {grade.grade_id: grade for grade in (*grades, *tested)}
+        grades = tuple(by_name[question.grade_id] for question in job.questions)
     else:  # A kernel that does not start is not the student's fault.
         grades = tuple(without_verdicts(question, None, " ".join(executed.notes)) for question in job.questions)
     overloaded = executed.overloaded and any(grade.points is None or not grade.verdicts for grade in grades)
+    overloaded |= executed.overloaded and any(grade.points != grade.max_points for grade in tested)
+    for cell in executed.notebook.cells:
+        if _name_of(cell) in sources:
+            cell.outputs = []  # A traceback quotes the hidden tests.
     sanitized = sanitize_outputs(remove_solutions(executed.notebook))
     content = nbformat.writes(sanitized).encode()
-    notes = (*executed.notes, *_missing_packages(executed.notebook))
+    notes = (*executed.notes, *missing_packages)
     return Result(job.student, job.lab, content, grades, notes, time.monotonic() - started, overloaded)
+
+
+def _grade_tests(job: Job, executed: ExecutedNotebook) -> Iterator[QuestionGrade]:
+    """Grade the ordinary tests among a job's questions. A cell that never ran has no errors, but has not passed."""
+    tests = {test.grade_id: test for test in job.tests}
+    numbers = {_name_of(cell): number for number, cell in enumerate(executed.notebook.cells, 1)}
+    for question in job.questions:
+        if not question.is_test:
+            continue
+        number = numbers.get(question.grade_id, 0)
+        if (run := executed.runs.get(number, CellRun())).finished:
+            outputs = executed.notebook.cells[number - 1].outputs
+            yield grade_test(question, tests[question.grade_id], outputs, run.error, truncated=run.truncated)
+        else:
+            yield needs_manual_review(question, " ".join(executed.notes) or "The test did not run.")
+
+
+def _name_of(cell: NotebookNode) -> str:
+    return str(cell.metadata.get("nbgrader", {}).get("grade_id", ""))
 
 
 def _missing_packages(notebook: NotebookNode) -> list[str]:
     """Return a note for each package that a cell reported as missing."""
-    printed = [str(output.get("text")) for cell in notebook.cells for output in cell.get("outputs", [])]
-    names = {name: None for text in printed for name in WARNING_PATTERN.findall(text)}
+    outputs = [output for cell in notebook.cells for output in cell.get("outputs", [])]
+    names = {name: None for output in outputs for name in WARNING_PATTERN.findall(str(output.get("text")))}
+    names |= {match[1]: None for output in outputs if (match := NO_MODULE.fullmatch(output.get("evalue", "")))}
     return [NOT_INSTALLED.format(name) for name in names]
 
 
@@ -103,7 +135,9 @@ def judge_notebook(
     Returns:
         A grade for each question.
     """
-    cells = {cell.metadata.get("nbgrader", {}).get("grade_id"): cell for cell in notebook.cells}
+    if not questions:
+        return ()
+    cells = {_name_of(cell): cell for cell in notebook.cells}
     tasks = [(question, *_find_solution(cells.get(question.grade_id), notes)) for question in questions]
     if parallel_questions == 1 or len(tasks) < 2:
         grades = _judge(tasks, limits, isolation, alone)

@@ -123,10 +123,13 @@ def grade_from_report(question: Question, report: Report) -> QuestionGrade:
         names = "; ".join(prop.display_name for prop in report.asked if prop.title in inconclusive)
         reason = f"The check was inconclusive for {len(inconclusive)} of {len(verdicts)} properties: {names}. "
         reason += f"The properties that hold are worth {report.points} of {question.points:g}."
+    explanations = tuple(
+        (prop.title, report.explain(prop)) for prop in report.asked if _verdict(report, prop.title) != "holds"
+    )
     points = None if inconclusive else float(report.points)
     return QuestionGrade(
         question.grade_id, points, question.points, verdicts, report.text(), report._repr_html_(), reason,
-        question.seed, question.size,
+        question.seed, question.size, explanations=explanations,
     )  # fmt: skip
 
 

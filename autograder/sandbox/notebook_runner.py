@@ -10,11 +10,12 @@ import asyncio
 import logging
 import signal
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 import zmq.asyncio
 from jupyter_client.kernelspec import KernelSpecManager
@@ -24,7 +25,7 @@ from nbformat import NotebookNode, v4
 from traitlets.config import Config
 
 from autograder.jobs import Isolation, Limits
-from autograder.notebooks.outputs import limit_cell, limit_notebook
+from autograder.notebooks.outputs import TRUNCATION_NOTICE, limit_cell, limit_notebook
 from autograder.notebooks.parse import read_job
 from autograder.sandbox.bubblewrap import ROOT
 from autograder.sandbox.client import CellOutput, Client
@@ -46,6 +47,21 @@ get_ipython().ask_exit = __import__("sys").breakpointhook = __import__("pdb").se
 KILLED = (-signal.SIGKILL, 128 + signal.SIGKILL)  # bubblewrap reports the second form of this exit status.
 
 
+@dataclass
+class CellRun:
+    """What happened in a cell, which its outputs may not show.
+
+    Attributes:
+        finished: False if the kernel died in the cell.
+        error: Why the cell failed, if it did, as a phrase such as "raised KeyError".
+        truncated: True if some of its outputs were discarded.
+    """
+
+    finished: bool = False
+    error: str = ""
+    truncated: bool = False
+
+
 @dataclass(frozen=True)
 class ExecutedNotebook:
     """The result of running a notebook.
@@ -55,12 +71,14 @@ class ExecutedNotebook:
         notes: Messages for the student and the instructor about problems during the run.
         kernel_answered: False if the kernel never responded.
         overloaded: True if the run timed out or was killed externally, which suggests that the machine was overloaded.
+        runs: The code cells that were reached, by their numbers, which count all cells from 1.
     """
 
     notebook: NotebookNode
     notes: tuple[str, ...]
     kernel_answered: bool = True
     overloaded: bool = False
+    runs: Mapping[int, CellRun] = field(default_factory=dict)
 
 
 def run_notebook(
@@ -69,6 +87,7 @@ def run_notebook(
     limits: Limits,
     isolation: Isolation = "bubblewrap",
     imports: str = "",
+    sources: Mapping[str, str] | None = None,
 ) -> ExecutedNotebook:
     """Run all cells of a notebook in a new sandboxed kernel.
 
@@ -81,6 +100,7 @@ def run_notebook(
         limits: The resource limits.
         isolation: The kind of sandbox to use.
         imports: Code to run before the first cell.
+        sources: Code to run in place of some cells, by nbgrader ID. The result has the original code.
 
     Returns:
         The executed notebook, with notes about any problems.
@@ -90,17 +110,25 @@ def run_notebook(
     """
     parsed, notes = read_job(notebook)
     kernel_answered, overloaded = True, False
+    runs: dict[int, CellRun] = {}
+    originals = [cell.source for cell in parsed.cells]
+    for cell in parsed.cells:
+        cell.source = (sources or {}).get(cell.metadata.get("nbgrader", {}).get("grade_id"), cell.source)
     if any(cell.cell_type == "code" for cell in parsed.cells):
         folder = Folder()
         try:
             _write(files, folder.path)
             run = KernelRun(parsed, folder.path, limits, isolation, imports)
             notes += _run_from_any_thread(run)
-            kernel_answered, overloaded = run.kernel_answered, run.overloaded
+            kernel_answered, overloaded, runs = run.kernel_answered, run.overloaded, run.runs
             notes += limit_notebook(parsed, MAX_TOTAL_OUTPUT)
         finally:
             folder.remove()
-    return ExecutedNotebook(parsed, tuple(notes), kernel_answered, overloaded)
+    for cell, original in zip(parsed.cells, originals, strict=True):
+        cell.source = original
+    for number, cell_run in runs.items():
+        cell_run.truncated |= TRUNCATION_NOTICE in parsed.cells[number - 1].outputs
+    return ExecutedNotebook(parsed, tuple(notes), kernel_answered, overloaded, runs)
 
 
 def _run_from_any_thread(run: KernelRun) -> list[str]:
@@ -131,6 +159,7 @@ class KernelRun:
         self.notebook, self.folder, self.limits, self.isolation = notebook, folder, limits, isolation
         self.imports = imports
         self.notes: list[str] = []
+        self.runs: dict[int, CellRun] = {}
         self.deadline = time.monotonic() + limits.notebook
         self.reason = ""  # the reason for killing the kernel, as a phrase that follows "cell 2, which"
         self.kernel_answered = self.overloaded = False
@@ -186,9 +215,20 @@ class KernelRun:
         if self.imports:
             setup_cell = v4.new_code_cell(PRELUDE + self.imports)
             await self.client.async_execute_cell(setup_cell, 0, store_history=False)
+        self.client.on_cell_executed = self._note_reply
         for number, cell in enumerate(self.notebook.cells, 1):
-            if cell.cell_type == "code" and cell.source.strip() and not await self._run_cell(number, cell):
-                return
+            if cell.cell_type == "code":
+                self.runs[number] = CellRun()
+                if cell.source.strip() and not await self._run_cell(number, cell):
+                    return
+                self.runs[number].finished = True
+
+    def _note_reply(self, cell_index: int, execute_reply: dict[str, Any], **_: Any) -> None:
+        """Record a cell's failure, because its traceback may have been suppressed or truncated."""
+        content, run = execute_reply["content"], self.runs[cell_index + 1]
+        if content.get("status") != "ok" and not run.error:
+            name = str(content.get("ename"))[:60]
+            run.error = f"raised {name if name.isidentifier() and 'ename' in content else 'an exception'}"
 
     async def _run_cell(self, number: int, cell: NotebookNode) -> bool:
         """Run one cell, and return True if the kernel can continue."""
@@ -203,6 +243,7 @@ class KernelRun:
             self._report_kernel_death(number)
         else:
             self.notes += self.client.output_of.notes(number)
+            self.runs[number].truncated = self.client.output_of.truncated
             return True
         finally:
             for task in self.limit_tasks:
@@ -218,6 +259,7 @@ class KernelRun:
         if remaining <= self.limits.cell:
             await self._kill(f"exceeded the notebook's time limit of {self.limits.notebook:g} s")
         else:
+            self.runs[number].error = f"timed out after {self.limits.cell:g} s"
             self.notes.append(f"Cell {number} timed out after {self.limits.cell:g} s and was interrupted.")
             await self._stop(f"timed out after {self.limits.cell:g} s and ignored the interrupt")
 

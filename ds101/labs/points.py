@@ -6,6 +6,7 @@ Both the notebook builder and the grader derive a check cell's points from here,
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Collection
 
 from ds101.labs.specification import Property, find_lab
@@ -44,7 +45,7 @@ def cell_points(source: str) -> int | None:
     except SyntaxError:
         return None
     match [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "check"]:
-        case [ast.Call(args=[ast.Constant(value=str(lab)), *parts], keywords=keywords)]:
+        case [ast.Call(args=[ast.Constant(value=str(lab)), *parts], keywords=keywords)] if re.match(r"lab\d", lab):
             only = next((_text(keyword.value) for keyword in keywords if keyword.arg == "only"), "")
             return sum(checked.points for checked in checked_properties(lab, [_text(part) for part in parts], only))
     return None

@@ -157,10 +157,12 @@ def _releases(root: Path, selected: list[Source]) -> dict[str, dict[str, bytes]]
 def _orphans(root: Path, all_sources: list[Source]) -> Iterator[str]:
     """Yield a message for each notebook or released lab that has no source."""
     expected = {source.notebook for source in all_sources}
+    # An assignment that was made in formgrader has no text source, and lacks the metadata that `convert` adds.
+    handmade = {path for path in root.glob("solutions/*/*.ipynb") if b'"checks_version"' not in path.read_bytes()}
     for path in sorted([*root.glob("course/*.ipynb"), *root.glob("solutions/*/*.ipynb")]):
-        if path not in expected:
+        if path not in expected and path not in handmade:
             yield f"{path.relative_to(root)} has no text source. Remove it, or add a source."
-    labs = {source.name for source in all_sources if source.is_lab}
+    labs = {source.name for source in all_sources if source.is_lab} | {path.parent.name for path in handmade}
     for folder in sorted(path for path in root.glob("labs/*") if path.is_dir()):
         if folder.name not in labs:
             yield f"{folder.relative_to(root)} has no text source. Remove it, or add a source."

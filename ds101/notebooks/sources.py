@@ -19,7 +19,7 @@ from ds101.labs import own_labs
 
 CHAPTERS = "course/source/[0-9][0-9]-*.md"
 LABS = "solutions/lab[0-9][0-9]_*.py"
-OWN_LABS = f"{own_labs.SOLUTIONS}/lab[0-9][0-9]_*.py"
+OWN_LABS = f"{own_labs.SOLUTIONS}/[!._]*.py"  # An assignment with only ordinary tests can have any name.
 
 
 @dataclass(frozen=True, slots=True)

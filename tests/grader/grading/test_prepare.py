@@ -398,10 +398,12 @@ def test_a_question_can_select_one_of_several_parts() -> None:
     assert (question.parts, question.only, question.size) == (("Server", "Client"), "Client", 2)
 
 
-def test_a_graded_cell_without_a_check_is_an_error() -> None:
+def test_a_graded_cell_without_a_check_is_an_ordinary_test() -> None:
     cell = nbformat.v4.new_code_cell("assert encode('a')")
     cell.metadata.nbgrader = {"grade": True, "solution": False, "grade_id": "old-style", "points": 1}
-    with pytest.raises(CourseError, match="the graded cell 'old-style' has 0 calls of check"):
+    assert [question.is_test for question in questions_of([nbformat.from_dict(cell)], LAB, b"secret")] == [True]
+    cell.source = 'check("lab01", encode)\ncheck("lab01", Decoder)'
+    with pytest.raises(CourseError, match="the graded cell 'old-style' has 2 calls of check"):
         questions_of([nbformat.from_dict(cell)], LAB, b"secret")
 
 
