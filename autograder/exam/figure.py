@@ -1,0 +1,119 @@
+"""Black-and-white diagrams, rendered as SVG for printing and as PNG for an LMS.
+
+The library's own diagrams rely on color and annotate what a check found, which would give the answer away. They are
+also SVG only, which Canvas removes from a question's text.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cache
+from html import escape
+from io import BytesIO
+from math import hypot
+from typing import TYPE_CHECKING, Literal
+
+if TYPE_CHECKING:
+    from PIL.ImageFont import FreeTypeFont, ImageFont
+
+Point = tuple[float, float]
+FONT_SIZE = 12
+PNG_SCALE = 2
+GRAY = "#aaaaaa"
+
+
+@dataclass(frozen=True)
+class Shape:
+    """A line or polygon through the points, a circle between two corners, or text that is centered on a point."""
+
+    kind: Literal["line", "polygon", "circle", "text"]
+    points: tuple[Point, ...]
+    color: str
+    text: str = ""
+
+
+@dataclass
+class Figure:
+    """A diagram. Its description is the alternative text, and contains all that is needed to answer the question."""
+
+    width: int
+    height: int
+    description: str
+    shapes: list[Shape] = field(default_factory=list)
+
+    def line(self, start: Point, end: Point, color: str = "black") -> None:
+        self._add("line", [start, end], color)
+
+    def text(self, center: Point, text: str) -> None:
+        self._add("text", [center], "black", text)
+
+    def box(self, left: float, top: float, right: float, bottom: float) -> None:
+        self._add("polygon", [(left, top), (right, top), (right, bottom), (left, bottom)], "white")
+
+    def circle(self, center: Point, radius: float, fill: str = "white") -> None:
+        x, y = center
+        self._add("circle", [(x - radius, y - radius), (x + radius, y + radius)], fill)
+
+    def arrow(self, start: Point, end: Point, margin: float = 0) -> None:
+        """Draw an arrow whose tip stops `margin` pixels short of `end`."""
+        length = hypot(end[0] - start[0], end[1] - start[1])
+        dx, dy = (end[0] - start[0]) / length, (end[1] - start[1]) / length
+        tip = (end[0] - margin * dx, end[1] - margin * dy)
+        x, y = tip[0] - 9 * dx, tip[1] - 9 * dy
+        self.line(start, tip)
+        self._add("polygon", [tip, (x + 3.5 * dy, y - 3.5 * dx), (x - 3.5 * dy, y + 3.5 * dx)], "black")
+
+    def _add(
+        self, kind: Literal["line", "polygon", "circle", "text"], points: list[Point], color: str, text: str = ""
+    ) -> None:
+        # Rounding hides the differences between the trigonometric functions of different platforms.
+        self.shapes.append(Shape(kind, tuple((round(x, 1), round(y, 1)) for x, y in points), color, text))
+
+    def svg(self) -> str:
+        """Return the diagram as an SVG element."""
+        return (
+            f'<svg width="{self.width}" height="{self.height}" viewBox="0 0 {self.width} {self.height}" role="img" '
+            f'aria-label="{escape(self.description)}" font-family="Helvetica, Arial, sans-serif" '
+            f'font-size="{FONT_SIZE}" text-anchor="middle">{"".join(map(_svg_element, self.shapes))}</svg>'
+        )
+
+    def png(self) -> bytes:
+        """Return the diagram as a grayscale PNG file, at `PNG_SCALE` times its size."""
+        from PIL import Image, ImageDraw
+
+        image = Image.new("L", (self.width * PNG_SCALE, self.height * PNG_SCALE), "white")
+        pen = ImageDraw.Draw(image)
+        for shape in self.shapes:
+            points = [(x * PNG_SCALE, y * PNG_SCALE) for x, y in shape.points]
+            if shape.kind == "text":
+                pen.text(points[0], shape.text, shape.color, _font(), anchor="mm")
+            elif shape.kind == "circle":
+                pen.ellipse(points, shape.color, "black", PNG_SCALE)
+            elif shape.kind == "polygon":
+                pen.polygon(points, shape.color)
+                pen.line([*points, points[0]], "black", PNG_SCALE)
+            else:
+                pen.line(points, shape.color, PNG_SCALE)
+        file = BytesIO()
+        image.save(file, "PNG")
+        return file.getvalue()
+
+
+@cache
+def _font() -> FreeTypeFont | ImageFont:
+    from PIL.ImageFont import load_default
+
+    return load_default(FONT_SIZE * PNG_SCALE)
+
+
+def _svg_element(shape: Shape) -> str:
+    (x, y), (last_x, last_y) = shape.points[0], shape.points[-1]
+    if shape.kind == "text":
+        return f'<text x="{x:g}" y="{y:g}" dy="4">{escape(shape.text)}</text>'
+    if shape.kind == "line":
+        return f'<line x1="{x:g}" y1="{y:g}" x2="{last_x:g}" y2="{last_y:g}" stroke="{shape.color}"/>'
+    paint = f'fill="{shape.color}" stroke="black"'
+    if shape.kind == "circle":
+        return f'<circle cx="{(x + last_x) / 2:g}" cy="{(y + last_y) / 2:g}" r="{(last_x - x) / 2:g}" {paint}/>'
+    points = " ".join(f"{x:g},{y:g}" for x, y in shape.points)
+    return f'<polygon points="{points}" {paint}/>'

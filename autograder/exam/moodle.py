@@ -1,0 +1,55 @@
+"""Export an exam as Moodle XML, with one category per question type.
+
+The elements are those that Moodle's importer reads in question/format/xml/format.php.
+"""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from html import escape
+from xml.etree.ElementTree import Element
+
+from autograder.exam.elements import add, serialize
+from autograder.exam.pages import lms_html, worked_html
+from autograder.exam.question import Question
+from autograder.exam.variants import Exam
+
+
+def moodle_xml(exam: Exam) -> bytes:
+    """Return a file for Moodle's question bank."""
+    quiz = Element("quiz")
+    # A slash separates categories, and a doubled slash stands for itself.
+    category = exam.title.strip("/ ").replace("/", "//") or "Exam"
+    for title, questions in exam.pools():
+        add(add(quiz, "question", type="category"), "category/text", f"$course$/top/{category}/{title}")
+        for number, question in enumerate(questions, start=1):
+            _add_question(quiz, f"{title}, variant {number}", question)
+    return serialize(quiz)
+
+
+def _add_question(quiz: Element, name: str, question: Question) -> None:
+    kind = "multichoice" if question.choices else "numerical" if isinstance(question.answer, int) else "shortanswer"
+    element = add(quiz, "question", type=kind)
+    add(element, "name/text", name)
+    html, images = lms_html(question, "@@PLUGINFILE@@")
+    text = add(element, "questiontext", format="html")
+    add(text, "text", html)
+    for file, data in images.items():
+        add(text, "file", b64encode(data).decode(), name=file, path="/", encoding="base64")
+    add(add(element, "generalfeedback", format="html"), "text", worked_html(question))
+    add(element, "defaultgrade", "1")
+    if question.choices:
+        add(element, "single", "true")
+        add(element, "shuffleanswers", "false")
+        add(element, "answernumbering", "abc")
+        for choice in question.choices:
+            answer = add(element, "answer", fraction="100" if choice == question.answer else "0", format="html")
+            add(answer, "text", escape(choice))
+        return
+    for spelling in question.accepted_answers:
+        answer = add(element, "answer", fraction="100")
+        add(answer, "text", spelling)
+        if kind == "numerical":
+            add(answer, "tolerance", "0")
+    if kind == "shortanswer":
+        add(element, "usecase", "0")

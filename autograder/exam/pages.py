@@ -1,0 +1,63 @@
+"""A question as HTML, and the printable exams and answer key."""
+
+from __future__ import annotations
+
+from hashlib import sha256
+from html import escape
+from pathlib import Path
+
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+from autograder.exam.question import LETTERS, Question
+from autograder.exam.variants import Exam
+from ds101 import __version__
+
+# An LMS removes style sheets, so tables carry their own styles.
+CELL_STYLE = "border: 1px solid black; padding: 1px 10px; text-align: center"
+
+
+def question_html(question: Question, picture: str) -> str:
+    """Return what a student sees of a question, apart from its options. `picture` is the HTML of its figure."""
+    rows = []
+    for index, row in enumerate(question.table):
+        tag = "td" if index else "th"
+        cells = "".join(f'<{tag} style="{CELL_STYLE}">{escape(str(cell))}</{tag}>' for cell in row)
+        rows.append(f"<tr>{cells}</tr>")
+    table = f'<table style="border-collapse: collapse">{"".join(rows)}</table>' if rows else ""
+    return (
+        f'<p>{escape(question.setting)}</p><div class="data">{picture}{table}</div>'
+        f"<p><strong>{escape(question.prompt)}</strong></p>"
+    )
+
+
+def worked_html(question: Question) -> str:
+    """Return the answer and the steps that lead to it."""
+    answer = question.answer if isinstance(question.answer, str) else question.short_answer
+    steps = "".join(f"<li>{escape(step)}</li>" for step in question.worked)
+    return f"<p><strong>Answer: {escape(answer)}</strong></p><ul>{steps}</ul>"
+
+
+def lms_html(question: Question, folder: str) -> tuple[str, dict[str, bytes]]:
+    """Return a question's HTML with its figure as a PNG file in `folder`, and the contents of that file by name."""
+    figure = question.figure
+    if figure is None:
+        return question_html(question, ""), {}
+    name = f"{sha256(figure.svg().encode()).hexdigest()[:20]}.png"
+    image = f'<img src="{folder}/{name}" alt="{escape(figure.description)}" width="{figure.width}">'
+    return question_html(question, image), {name: figure.png()}
+
+
+def printable_page(exam: Exam, *, is_key: bool) -> bytes:
+    """Return a self-contained HTML page with all exams, or with their answer key."""
+    environment = Environment(
+        loader=FileSystemLoader(Path(__file__).parent), autoescape=True, undefined=StrictUndefined, trim_blocks=True
+    )
+    page = environment.get_template("page.html.j2").render(
+        exam=exam,
+        is_key=is_key,
+        letters=LETTERS,
+        version=__version__,
+        question_html=question_html,
+        worked_html=worked_html,
+    )
+    return page.encode(errors="replace")

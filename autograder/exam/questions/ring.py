@@ -1,0 +1,75 @@
+"""A question about consistent hashing, solved with the chapter's `Ring`."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from math import cos, sin, tau
+
+from autograder.exam.figure import Figure, Point
+from autograder.exam.question import Question, listed
+from autograder.exam.randomness import Dice
+from ds101.examples.sharding import HASH_RANGE, Ring, ring_points, stable_hash
+
+SIZE = 100
+VIRTUAL_NODES = 2
+MIN_DISTANCE = 5  # Labels of closer points would overlap.
+KEYS = 8
+
+
+def _position(hashed: int) -> int:
+    return hashed * SIZE // HASH_RANGE
+
+
+def _place(position: float, radius: float, stretch: float = 1) -> Point:
+    return 170 + stretch * radius * sin(tau * position / SIZE), 115 - radius * cos(tau * position / SIZE)
+
+
+def _figure(points: list[tuple[int, str]]) -> Figure:
+    labels = [f"{server} at {position}" for position, server in points]
+    figure = Figure(340, 230, f"A hash ring with {listed(labels)}.")
+    figure.circle((170, 115), 88)
+    figure.line(_place(0, 80), _place(0, 88))
+    figure.text(_place(0, 70), "0")
+    figure.text((170, 108), "clockwise")
+    figure.arrow((145, 122), (195, 122))
+    for (position, _), label in zip(points, labels, strict=True):
+        figure.circle(_place(position, 88), 4, "black")
+        figure.text(_place(position, 104, stretch=1.22), label)
+    return figure
+
+
+def hash_ring(dice: Dice) -> Question:
+    """Ask how many keys move when a server with two virtual nodes joins."""
+    count, owner = dice.between(1, 5), Ring(VIRTUAL_NODES)
+    while True:
+        # The ring hashes the servers' names, so different names give different positions.
+        servers = [str(dice.between(0, 10**9)) for _ in range(4)]
+        names = dict(zip(servers, ("n1", "n2", "n3", "n4"), strict=True))
+        points = [(_position(hashed), names[server]) for hashed, server in ring_points(tuple(servers), VIRTUAL_NODES)]
+        taken = [position for position, _ in points]
+        if any(b - a < MIN_DISTANCE for a, b in pairwise([*taken, taken[0] + SIZE])):
+            continue
+        keys = {_position(stable_hash(key)): key for key in (dice.between(0, 10**9) for _ in range(3 * KEYS))}
+        free = sorted([position for position in keys if position not in taken][:KEYS])
+        moves = {
+            position: names[owner(keys[position], servers[:3])]
+            for position in free
+            if owner(keys[position], servers) == servers[3]
+        }
+        if len(free) == KEYS and len(moves) == count:
+            break
+    arcs = [f"after {taken[index - 1]} up to {end}" for index, (end, server) in enumerate(points) if server == "n4"]
+    return Question(
+        f"Three servers use consistent hashing on a ring with positions 0 to {SIZE - 1}, and each has two virtual "
+        f"nodes. A key belongs to the next server clockwise. Eight keys hash to the positions {listed(free)}.",
+        f"Server n4 joins with virtual nodes at {listed(end for end, server in points if server == 'n4')}. How many of "
+        "the keys move to another server?",
+        len(moves),
+        [
+            f"Each new virtual node takes over the arc that ends at it, so n4 owns the positions {listed(arcs)}, going "
+            "clockwise.",
+            f"These arcs contain {listed(f'{position} (from {server})' for position, server in moves.items())}. No "
+            "other key moves.",
+        ],
+        figure=_figure([point for point in points if point[1] != "n4"]),
+    )

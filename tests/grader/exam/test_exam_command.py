@@ -1,0 +1,211 @@
+"""`ds101 exam` as an instructor uses it, and the files that it exports."""
+
+import json
+import re
+from base64 import b64decode
+from io import BytesIO
+from pathlib import Path
+from xml.etree.ElementTree import fromstring
+from zipfile import ZipFile
+
+import exam_oracles as oracles
+import pytest
+import typer
+from PIL import Image
+from playwright.sync_api import sync_playwright
+from typer.testing import CliRunner
+
+from autograder.exam.command import exam as exam_command
+from autograder.exam.folder import RELEASED_FOLDERS
+from autograder.exam.questions import TYPES
+from autograder.exam.variants import ExamError
+from autograder.grading.release import FOLDERS
+
+ROOT = Path(__file__).parents[3]
+FOLDER = Path("exams")
+QUICK = ("--question", "quorums,availability")
+
+
+def run(*arguments):
+    app = typer.Typer()
+    app.command()(exam_command)
+    return CliRunner().invoke(app, list(map(str, arguments)), catch_exceptions=False)
+
+
+def read(name, folder=FOLDER):
+    return (folder / name).read_text(encoding="utf-8")
+
+
+def articles(folder=FOLDER):
+    return re.findall(r"<article>.*?</article>", read("exams.html", folder), re.DOTALL)
+
+
+def contents():
+    return {path.name: path.read_bytes() for path in FOLDER.iterdir()}
+
+
+@pytest.fixture(autouse=True)
+def _empty_directory(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.fixture(scope="module")
+def exported(tmp_path_factory):
+    """Return a folder with three full exams in every format."""
+    folder = tmp_path_factory.mktemp("exam")
+    formats = ("--format", "html", "--format", "moodle", "--format", "canvas")
+    assert run("-n", 3, "-o", folder, "--seed", "a long and secret seed", "--title", "A/B <&>", *formats).exit_code == 0
+    return folder
+
+
+def correct_answers(folder):
+    """Solve the printed exams by brute force, and return the answers in the order of an LMS export."""
+    shown = oracles.questions_in(read("exams.html", folder))
+    return [oracles.solve(question) for kind in TYPES for question in shown if question.type == kind.name]
+
+
+def test_a_students_exam_does_not_change_when_others_join_or_leave():
+    Path("class.csv").write_text("id,first_name\nada,Ada\nben,Ben\n")
+    run("class.csv", *QUICK)
+    ada, ben = articles()
+    Path("class.csv").write_bytes("\ufeffid;first_name\r\nzoë;Zoë\r\ncy;Cy\r\nben;Ben\r\n".encode())
+    assert "Reusing the seed" in run("class.csv", *QUICK).output
+    assert articles()[2] == ben
+    assert ada not in articles()
+
+
+def test_the_default_seed_is_random_and_only_the_key_reveals_it():
+    for folder in ("first", "second"):
+        run("-n", 5, "-o", folder, *QUICK)
+    assert articles(Path("first")) != articles(Path("second"))
+    seed = json.loads(read("seed.json", Path("first")))["seed"]
+    assert len(seed) == 32
+    assert seed in read("answer-key.html", Path("first"))
+    assert seed not in read("exams.html", Path("first"))
+    assert "could guess" in run("-n", 1, "--seed", "2027", *QUICK).output
+
+
+def test_the_students_file_contains_no_worked_answer(exported):
+    paper = read("exams.html", exported)
+    steps = re.findall(r"<li>([^(].*?)</li>", read("answer-key.html", exported))
+    assert len(steps) > 3 * len(TYPES)
+    assert not [step for step in steps if step in paper]
+    assert set(re.findall(r"Answer: (.{20})", paper)) == {'<span class="blank">'}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "damage", "message"),
+    [
+        (("--seed", "other"), None, "different seed"),
+        (("--question", "paxos-value"), None, "other questions"),
+        ((), lambda record: record.unlink(), "no valid record"),
+        ((), lambda record: record.write_bytes(b"\xff{"), "no valid record"),
+        ((), lambda record: record.write_text(record.read_text().replace('"1": "', '"1": "0')), "a version of ds101"),
+    ],
+)
+def test_a_different_exam_is_replaced_only_with_force(arguments, damage, message):
+    run("-n", 2, *QUICK)
+    if damage:
+        damage(FOLDER / "seed.json")
+    before = contents()
+    with pytest.raises(ExamError, match=message):
+        run("-n", 2, *QUICK, *arguments)
+    assert contents() == before
+    assert run("-n", 2, *QUICK, *arguments, "--force").exit_code == 0
+    assert contents() != before
+
+
+def test_no_file_of_a_replaced_exam_is_left_beside_the_new_key():
+    run("-n", 2, *QUICK, "--format", "moodle")
+    before = read("moodle.xml")
+    run("-n", 2, *QUICK, "--seed", "other", "--force")
+    assert read("moodle.xml") != before
+
+
+def test_types_are_selected_by_name_and_by_chapter():
+    run("-n", 1, "--chapter", "08", "--question", "quorums")
+    assert [shown.type for shown in oracles.questions_in(articles()[0])] == ["quorums", "paxos-value", "raft-election"]
+    guide = (ROOT / "docs/instructors/exams.md").read_text(encoding="utf-8")
+    assert re.findall(r"^\| `([\w-]+)` \| (\d+) ", guide, re.M) == re.findall(
+        r"(\S+) +chapter (\d+)", run("--list").output
+    )
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (("-n", 0), "between 1 and"),
+        (("-n", 10**9), "between 1 and"),
+        (("-n", 1, "--question", "raft"), "raft-election"),
+        (("-n", 1, "--chapter", "1"), "no questions for chapter"),
+        (("-n", 1, "-o", ROOT / "course/exam"), "student bundle"),
+        (("-n", 1, "-o", "twice.csv", *QUICK), "Cannot write"),
+        (("twice.csv",), "2 rows for 'a@example.edu'"),
+    ],
+)
+def test_bad_input_is_explained(arguments, message):
+    Path("twice.csv").write_text("First name,Last name,Email address\nA,B,a@example.edu\nC,D,a@example.edu\n")
+    with pytest.raises(ExamError, match=message):
+        run(*arguments)
+    assert not FOLDER.exists()
+    assert RELEASED_FOLDERS == FOLDERS
+
+
+@pytest.mark.parametrize("arguments", [("class.csv",), ("--format", "pdf"), ("--seed", ""), ("--title", "a\x1cb")])
+def test_bad_options_are_usage_errors(arguments):
+    assert run("-n", 1, *arguments).exit_code == 2
+    assert not FOLDER.exists()
+
+
+def test_moodle_has_a_category_per_type_with_the_right_answers_and_images(exported):
+    answers, categories, images = [], [], 0
+    for question in fromstring(read("moodle.xml", exported)):
+        if question.get("type") == "category":
+            categories.append(question.findtext("category/text"))
+            continue
+        fractions = [answer.get("fraction") for answer in question.findall("answer")]
+        is_choice = question.get("type") == "multichoice"
+        assert not is_choice or fractions.count("100") == 1
+        answers.append("abcdefgh"[fractions.index("100")] if is_choice else question.findtext("answer/text"))
+        files = {file.get("name"): b64decode(file.text) for file in question.findall("questiontext/file")}
+        assert re.findall(r'src="@@PLUGINFILE@@/(.*?)"', question.findtext("questiontext/text")) == list(files)
+        images += sum(Image.open(BytesIO(data)).getextrema() == (0, 255) for data in files.values())
+    assert answers == correct_answers(exported)
+    assert images == read("exams.html", exported).count("<svg")
+    assert categories[0] == "$course$/top/A//B <&>/01 Availability"
+    assert len(set(categories)) == len(TYPES)
+
+
+def test_canvas_has_a_group_per_type_with_the_right_answers_and_images(exported):
+    with ZipFile(exported / "canvas.zip") as package:
+        listed = [file.get("href") for file in fromstring(package.read("imsmanifest.xml")).iterfind(".//{*}file")]
+        assert sorted([*listed, "imsmanifest.xml"]) == sorted(package.namelist())
+        quiz = fromstring(package.read(listed[0]))
+    groups = quiz.findall("{*}assessment/{*}section/{*}section")
+    assert [group.findtext(".//{*}selection_number") for group in groups] == ["1"] * len(TYPES)
+    answers, images = [], set()
+    items = [item for group in groups for item in group.findall("{*}item")]
+    for item in items:
+        correct = item.findtext(".//{*}respcondition[@continue='No']//{*}varequal")
+        options = [label.get("ident") for label in item.findall(".//{*}render_choice/{*}response_label")]
+        answers.append("abcdefgh"[options.index(correct)] if options else correct)
+        images.update(re.findall(r'src="(.*?)"', item.findtext("{*}presentation/{*}material/{*}mattext")))
+    assert answers == correct_answers(exported)
+    assert images == set(listed[1:])
+    assert len({item.get("ident") for item in items}) == len(items)
+
+
+@pytest.mark.browser
+def test_names_stay_text_and_each_exam_starts_on_a_new_page(chromium):
+    name, title = "O'Neil &amp; {{ 7 * 7 }}", "<img src=x><script>document.write('x')</script>"
+    Path("class.csv").write_text(f"id,last_name\na&lt;,{name}\nb,B\nc,C\n")
+    run("class.csv", "--title", title, "--question", "quorums")
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
+        page = browser.new_page()
+        for file, pages in (("exams.html", 3), ("answer-key.html", 4)):
+            page.goto((FOLDER / file).resolve().as_uri())
+            assert page.locator("img, script").count() == 0
+            assert all(text in page.inner_text("article") for text in (name, title, "a&lt;"))
+            assert len(re.findall(rb"/Type /Page\b", page.pdf())) == pages
+        browser.close()
