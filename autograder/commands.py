@@ -12,6 +12,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 from rich.console import Console
 
+from autograder.exam.command import exam
+from autograder.slides.command import slides
+
 if TYPE_CHECKING:
     from autograder.grading.course import Course
     from autograder.grading.placement import Outcome
@@ -23,8 +26,22 @@ FormerOutput = Annotated[Path | None, typer.Option("--to", hidden=True)]
 
 def register(app: typer.Typer) -> None:
     """Add the instructor's commands to `ds101`."""
-    for command in (students, groups, collect, grade, feedback, report, answers, export, release, doctor, new_lab):
+    for command in (
+        students,
+        groups,
+        collect,
+        grade,
+        feedback,
+        report,
+        answers,
+        export,
+        release,
+        doctor,
+        exam,
+        new_lab,
+    ):
         app.command(rich_help_panel="For instructors")(command)
+    app.command(rich_help_panel="For instructors")(slides)
 
 
 def students(
@@ -73,7 +90,7 @@ def collect(
     archive: Annotated[
         Path | None,
         typer.Argument(
-            help="Download from Canvas, Moodle, Blackboard or Gradescope, or an archive or folder with one folder per student."
+            help="Download from an LMS or Gradescope, or an archive or folder with one folder per student."
         ),
     ] = None,
     match: Annotated[

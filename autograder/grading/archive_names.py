@@ -14,6 +14,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Container
+from hashlib import sha256
 from typing import NamedTuple
 
 CANVAS, MOODLE, ANONYMOUS = "Canvas", "Moodle", "anonymous Canvas"
@@ -73,6 +74,13 @@ def parse_entry(entry: str, canvas_ids: Container[str] = ()) -> EntryName | None
     if (match := ANONYMOUS_ENTRY.fullmatch(parts[-1])) and match["number"] not in canvas_ids:
         return _canvas_name(ANONYMOUS, "anon", match)
     return _parse_canvas(parts[-1], canvas_ids)
+
+
+def short_number(name: str) -> str:
+    """Turn a submitter's name into an identifier that fits into the gradebook and into ``--match NUMBER=STUDENT``."""
+    if len(name) <= 32 and name.isprintable() and "=" not in name and name == name.strip():
+        return name
+    return f"{re.sub(r'[^A-Za-z0-9.@]', '-', name)[:23]}-{sha256(ascii(name).encode()).hexdigest()[:8]}"
 
 
 def _parse_canvas(file: str, canvas_ids: Container[str]) -> EntryName | None:

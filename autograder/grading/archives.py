@@ -1,4 +1,4 @@
-"""`ds101 collect`: put the submissions in a Canvas or Moodle archive into `submitted/`, and account for every file."""
+"""`ds101 collect`: put the submissions in an archive or a folder into `submitted/`, and account for every file."""
 
 from __future__ import annotations
 
@@ -9,19 +9,20 @@ from pathlib import Path
 from zipfile import ZipFile
 from zlib import crc32
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS, parse_entry
+from autograder.grading.archive_files import open_archive
+from autograder.grading.archive_layouts import read_submissions
+from autograder.grading.archive_names import ANONYMOUS, CANVAS, FOLDER
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook import SUBMISSIONS
-from autograder.grading.identity import Directory, Upload, open_directory
+from autograder.grading.group_matching import Match
+from autograder.grading.identity import Directory, Discarded, Receipt, Upload, open_directory
 from autograder.grading.locking import lock_course
-from autograder.grading.matching import Match, record_answer
+from autograder.grading.matching import record_answer
 from autograder.grading.moving import set_aside, submitted_entries
 from autograder.grading.names import is_notebook, mentions_lab, name_key
-from autograder.grading.placement import Ask, Outcome, conclude, folder_errors, placeholder_for, reconcile
-from autograder.grading.submission_files import STAGING, TIMESTAMP, ZIP_ERRORS
-from autograder.grading.unpacking import Entry, Unpacked, entry_path, fingerprint, printable, unpack
-
-Key = tuple[str, str]  # The LMS and its number for the submitter.
+from autograder.grading.placement import Ask, Outcome, conclude, discard, folder_errors, placeholder_for, reconcile
+from autograder.grading.submission_files import STAGING, TIMESTAMP
+from autograder.grading.unpacking import Entry, Submission, Unpacked, entry_path, fingerprint, printable, unpack
 
 
 def collect(
@@ -32,16 +33,18 @@ def collect(
     ask: Ask | None = None,
     *,
     force: bool = False,
+    discards: Sequence[str] = (),
 ) -> Outcome:
     """Collect the submissions in an archive, and record the instructor's answers about who submitted them.
 
     Args:
         course: The course.
         lab: The full name of the lab.
-        archive: The zip file, or None to apply `answers` without collecting anything.
+        archive: The zip file, tar file or folder, or None to apply `answers` without collecting anything.
         answers: The instructor's manual matches, in the form ``NUMBER=STUDENT[,STUDENT...]``.
         ask: Asks the instructor about an ambiguous submission. Without it, such submissions are reported.
-        force: Whether to collect files that seem to be outdated or to belong to another lab.
+        force: Whether to collect files that seem to be outdated or to belong to another lab, or were discarded.
+        discards: The numbers of uploads that were collected earlier and should not count.
 
     Returns:
         A line for each submission and for each file that was not collected.
@@ -52,38 +55,46 @@ def collect(
     """
     outcome = Outcome()
     with lock_course(course), open_directory(course) as directory, folder_errors():
+        unwanted = {_find_upload(directory, lab, number): None for number in discards}
         if archive is None:
             _record_answers(directory, lab, answers)
-            reconcile(directory, outcome)
+        elif course.folder("submitted").resolve().is_relative_to(archive.resolve()):
+            raise CourseError(f"{archive} is or contains submitted/. Name a folder that has only the new submissions.")
         else:
-            with _open_archive(archive) as file:
-                _collect_archive(directory, lab, file, answers, force, outcome)
+            strays = Outcome()
+            with open_archive(archive, strays) as file:
+                _collect_archive(directory, lab, file, answers, force, outcome, strays)
+        for upload in unwanted:
+            discard(directory, upload, outcome)
+        if archive is None or unwanted:
+            reconcile(directory, outcome)
         conclude(directory, outcome, ask)
     return outcome
 
 
-def _open_archive(path: Path) -> ZipFile:
-    try:
-        return ZipFile(path)
-    except ZIP_ERRORS as error:
-        raise CourseError(f"{path} cannot be read as a zip file ({error}). Download it again.") from error
-
-
 def _collect_archive(
-    directory: Directory, lab: str, archive: ZipFile, answers: Sequence[str], force: bool, outcome: Outcome
+    directory: Directory,
+    lab: str,
+    archive: ZipFile,
+    answers: Sequence[str],
+    force: bool,
+    outcome: Outcome,
+    strays: Outcome,
 ) -> None:
-    strays = Outcome()
-    submissions = _group_entries(archive, set(directory.canvas_ids().values()), strays)
+    submissions = read_submissions(archive, directory, lab, strays)
     if not force:
         _reject_other_lab(directory.course, lab, submissions)
-    uploads = {key: _register(directory, lab, entries) for key, entries in submissions.items()}
+    uploads = {
+        submission: _register(directory, lab, submission, force)
+        for submission in submissions
+        if not _is_discarded(directory, lab, submission, force, strays)
+    }
     for upload in uploads.values():
         upload.owners = upload.owners or [placeholder_for(directory, upload)]
     _record_answers(directory, lab, answers)
     matches = reconcile(directory, outcome)
-    for key, upload in sorted(uploads.items(), key=lambda item: item[1].owners[0].casefold()):
-        entries = submissions[key]
-        attachment = max(name.attachment for _, name in entries)
+    for submission, upload in sorted(uploads.items(), key=lambda item: item[1].owners[0].casefold()):
+        entries, attachment = submission.entries, submission.attachment
         if 0 < attachment < upload.attachment and not force:
             files = ", ".join(printable(name.path) for _, name in entries)
             outcome.problem(
@@ -93,53 +104,43 @@ def _collect_archive(
             continue
         upload.attachment, upload.late = attachment, any(name.late for _, name in entries)
         unpacked, notes = _store(directory, upload, archive, entries)
-        notes += _notes(directory, upload, matches[upload], entries, unpacked)
+        notes += _notes(directory, upload, matches[upload], entries, unpacked) + submission.notes
         outcome.append(". ".join([f"{', '.join(upload.owners)}: {', '.join(unpacked.files) or 'no files'}", *notes]))
         outcome += [f"  {message}" for message in unpacked.skipped]
     outcome += strays
     outcome.complete &= strays.complete
-    if not uploads:
-        outcome.problem('Nothing was collected. Use the archive from "Download submissions" in Canvas or Moodle.')
+    if not submissions:
+        outcome.problem(
+            "Nothing was collected. Use a download of the submissions from Canvas, Moodle, Blackboard or Gradescope, "
+            "or an archive with one folder for each student."
+        )
 
 
-def _group_entries(archive: ZipFile, canvas_ids: set[str], strays: Outcome) -> dict[Key, list[Entry]]:
-    """Group the files of an archive by submitter, and report the others in `strays`."""
-    submissions: dict[Key, list[Entry]] = defaultdict(list)
-    for info in archive.infolist():
-        path = entry_path(info)
-        if path.endswith(("/", "\\")):
-            continue
-        if "__MACOSX" in path.split("/") or path.rpartition("/")[2] == ".DS_Store":
-            strays.append(f"{printable(path)}: ignored, because it is macOS metadata.")
-        elif name := parse_entry(path, canvas_ids):
-            submissions[name.system, name.number].append(Entry(info, name))
-        else:
-            report = strays.problem if is_notebook(path) or path.casefold().endswith(".zip") else strays.append
-            report(f"{printable(path)}: not collected, because its name does not identify a student.")
-    for key, entries in list(submissions.items()):
-        # The files may be from two students.
-        if sum(name.guessed and is_notebook(name.path) for _, name in entries) > 1:
-            for info, _ in submissions.pop(key):
-                strays.problem(
-                    f"{printable(entry_path(info))}: not collected, because it is unclear which number is the user ID. "
-                    "Import the Canvas gradebook with `ds101 students`, and collect the archive again."
-                )
-    return submissions
+def _is_discarded(directory: Directory, lab: str, submission: Submission, force: bool, outcome: Outcome) -> bool:
+    name = submission.entries[0].name
+    row = directory.session.get(Discarded, (lab, name.system, name.number))
+    if row and row.fingerprint == fingerprint(submission.entries) and not force:
+        outcome.append(f"{printable(name.name)}: not collected, because you discarded it. Use --force to collect it.")
+        return True
+    if row:
+        directory.session.delete(row)
+    return False
 
 
-def _reject_other_lab(course: Course, lab: str, submissions: dict[Key, list[Entry]]) -> None:
+def _reject_other_lab(course: Course, lab: str, submissions: list[Submission]) -> None:
     def count(lab_name: str) -> int:
-        return sum(any(mentions_lab(name.path, lab_name) for _, name in entries) for entries in submissions.values())
+        return sum(any(mentions_lab(name.path, lab_name) for _, name in each.entries) for each in submissions)
 
     other = max(course.labs(), key=count, default=lab)
     if count(other) > 2 * count(lab) + 1:
         raise CourseError(f"Most files in this archive are named after {other}. Use --force to collect them as {lab}.")
 
 
-def _register(directory: Directory, lab: str, entries: list[Entry]) -> Upload:
+def _register(directory: Directory, lab: str, submission: Submission, force: bool) -> Upload:
     """Find or create the record of a submission."""
+    entries = submission.entries
     info, name = min(entries, key=lambda entry: entry.info.filename)
-    entry, attachment = printable(entry_path(info)), max(entry.name.attachment for entry in entries)
+    entry, attachment = printable(entry_path(info)), submission.attachment
     lab_uploads = [upload for upload in directory.uploads if upload.lab == lab]
     upload = next(
         (upload for upload in lab_uploads if (upload.system, upload.number) == (name.system, name.number)), None
@@ -157,9 +158,21 @@ def _register(directory: Directory, lab: str, entries: list[Entry]) -> Upload:
             upload = Upload(lab, name.system, name.number, "")
             directory.uploads.append(upload)
             directory.session.add(upload)
+    if 0 < attachment < upload.attachment and not force:  # An outdated archive must not change the owners or the time.
+        return upload
     upload.name, upload.entry = printable(name.name), entry
     upload.latest_fingerprint = fingerprint(entries)
+    if submission.submitters or submission.submitted:
+        submitted = submission.submitted.isoformat() if submission.submitted else ""
+        directory.session.merge(Receipt(lab, name.system, name.number, submission.submitters, submitted))
     return upload
+
+
+def _find_upload(directory: Directory, lab: str, number: str) -> Upload:
+    uploads = [upload for upload in directory.uploads if (upload.lab, upload.number) == (lab, number)]
+    if not uploads:
+        raise CourseError(f"No submission for {short_name(lab)} has the number {number}. Use the one in its file name.")
+    return uploads[-1]
 
 
 def _record_answers(directory: Directory, lab: str, answers: Sequence[str]) -> None:
@@ -170,12 +183,7 @@ def _record_answers(directory: Directory, lab: str, answers: Sequence[str]) -> N
             raise CourseError(f"--match {answer} is incomplete. Write it as `--match NUMBER=STUDENT`.")
         students[number.strip()] += [name.strip() for name in names.split(",") if name.strip()]
     for number, names_given in students.items():
-        uploads = [upload for upload in directory.uploads if (upload.lab, upload.number) == (lab, number)]
-        if not uploads:
-            raise CourseError(
-                f"No submission for {short_name(lab)} has the number {number}. Use the one in its file name."
-            )
-        record_answer(directory, uploads[-1], names_given)
+        record_answer(directory, _find_upload(directory, lab, number), names_given)
 
 
 def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list[Entry]) -> tuple[Unpacked, list[str]]:
@@ -187,7 +195,7 @@ def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list
         staging.mkdir(parents=True)
         unpacked = unpack(archive, entries, staging, lab)
         folder = course.folder("submitted") / owner / lab
-        if not upload.fingerprint and _is_from_archive(folder / TIMESTAMP, entries):
+        if not upload.fingerprint and upload.system != FOLDER and _is_from_archive(folder / TIMESTAMP, entries):
             (folder / TIMESTAMP).unlink()  # Earlier versions of ds101 extracted the student's own timestamp.
         if existing := submitted_entries(course, owner, lab):
             # If the upload is unchanged, whatever the instructor has repaired or added in the folder is kept.
@@ -199,7 +207,7 @@ def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list
             graded = SUBMISSIONS.update().where(SUBMISSIONS.c.lab == lab, SUBMISSIONS.c.student == owner)
             directory.session.execute(graded.values(digest=""))
             directory.session.commit()
-            if (folder / TIMESTAMP).exists():
+            if (folder / TIMESTAMP).exists() and directory.receipt(upload) is None:
                 notes.append(f"Update the submission time, with a current worksheet or a new {TIMESTAMP}")
             notes.append(f"The previous version is in {set_aside(course, owner, lab).relative_to(course.root)}")
         folder.parent.mkdir(exist_ok=True)

@@ -1,4 +1,4 @@
-"""Parse a class list: the instructor's own table, a Canvas or Moodle gradebook, or a Moodle grading worksheet."""
+"""Parse a class list: the instructor's own table, an LMS's gradebook or roster, or a Moodle grading worksheet."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from autograder.grading.spreadsheet import Table, read_table, reject_misspelled_
 OWN_COLUMNS = ("id", "last_name", "first_name", "email", "lms_user_id")
 COLUMNS = (
     *OWN_COLUMNS, "full_name", "group", "student", "username", "sis_login_id", "sis_user_id",
-    "identifier", "last_modified_submission", "maximum_grade",
+    "identifier", "last_modified_submission", "maximum_grade", "last_access", "availability",
 )  # fmt: skip
 ALIASES = {
     "student_id": "id", "login_id": "username", "login": "username", "user_name": "username", "anmeldename": "username",
@@ -24,7 +24,7 @@ ALIASES = {
     "given_name": "first_name", "vorname": "first_name", "firstname": "first_name", "name": "full_name",
     "email_address": "email", "e_mail": "email", "e_mail_address": "email", "mail": "email", "e_mail_adresse": "email",
     "canvas_user_id": "lms_user_id", "canvas_id": "lms_user_id", "id_number": "lms_user_id", "idnumber": "lms_user_id",
-    "id_nummer": "lms_user_id", "group_name": "group", "team": "group",
+    "id_nummer": "lms_user_id", "group_name": "group", "team": "group", "sid": "sis_user_id",
 }  # fmt: skip
 
 
@@ -76,7 +76,10 @@ def read_class_list(path: Path) -> ClassList:
         warnings.append(f"{path.name} is not UTF-8, so it was read as Windows-1252. Check names that have accents.")
     is_canvas = {"id", "sis_login_id"} <= table.columns and "Section" in map(str.title, table.titles)
     is_worksheet = "identifier" in table.columns and "id" not in table.columns
-    id_column = "" if is_canvas or is_worksheet else _id_column(path.name, table)
+    # Blackboard's "Student ID" is optional, and its archives use the username.
+    is_blackboard = "username" in table.columns and bool(table.columns & {"last_access", "availability"})
+    is_blackboard &= "id" not in map(str.casefold, table.titles)
+    id_column = "" if is_canvas or is_worksheet or is_blackboard else _id_column(path.name, table)
     people: dict[Person, None] = {}
     for line, cells in table.rows:
         where = f"{path.name}, line {line}"
@@ -85,13 +88,16 @@ def read_class_list(path: Path) -> ClassList:
         if is_canvas and _is_test_student(cells):
             warnings.append(f"{where}: skipped Canvas's test student.")
             continue
+        if is_blackboard and cells["username"].endswith("_previewuser"):
+            warnings.append(f"{where}: skipped Blackboard's preview user.")
+            continue
         first_name, last_name = _names(cells, cells["student"] if id_column != "student" else "")
         if "<" in first_name + last_name or ">" in first_name + last_name:
             warnings.append(f"{where}: replaced < and > in the name, because formgrader would run it as HTML.")
         person = Person(
             line, cells.get(id_column, ""), display_name(first_name), display_name(last_name), cells["email"],
             _whole_number(cells["id" if is_canvas else "lms_user_id"]), cells["sis_login_id"] or cells["username"],
-            cells["sis_user_id"], cells["group"],
+            cells["id" if is_blackboard else "sis_user_id"], cells["group"],
         )  # fmt: skip
         if is_worksheet:
             person = _with_worksheet_columns(person, cells, where)
@@ -106,7 +112,7 @@ def _id_column(file: str, table: Table) -> str:
     column = next((name for name in ("id", "username", "sis_login_id", "student") if name in table.columns), "")
     if not column and not table.columns & {"email", "lms_user_id"}:
         raise CourseError(
-            f"{file} is not a class list. Use a gradebook exported from Canvas or Moodle, a Moodle grading worksheet "
+            f"{file} is not a class list. Use a gradebook exported from your LMS, a Moodle grading worksheet "
             f"in English, or a table with the header `{','.join(OWN_COLUMNS)}`."
         )
     reject_misspelled_columns(file, table, OWN_COLUMNS)
@@ -171,6 +177,13 @@ def _validate(person: Person, where: str, *, needs_id: bool, is_canvas: bool) ->
 
 
 def _reject_duplicates(file: str, people: list[Person]) -> None:
+    groups: dict[Person, Person] = {}
+    for person in people:
+        if (first := groups.setdefault(replace(person, group=""), person)) is not person:
+            raise CourseError(
+                f"{file}, lines {first.line} and {person.line}: {person.id or person.name or person.email} is in both "
+                f'"{first.group}" and "{person.group}". Correct or remove one of the rows.'
+            )
     for column in ("id", "lms_user_id", "participant"):
         lines: dict[str, int] = {}
         for person in people:

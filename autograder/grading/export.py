@@ -12,6 +12,8 @@ from sqlalchemy import select
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.deadlines import Rule, read_deadlines
 from autograder.grading.gradebook import RecordedSubmission, open_gradebook
+from autograder.grading.group_grades import share_grades
+from autograder.grading.group_grades import share_grades
 from autograder.grading.identity import Directory, open_directory
 from autograder.grading.late_penalty import raw_score
 from autograder.grading.lms_tables import FORMATS, FORMULA_PREFIXES, Grades, LabGrade, Table
@@ -62,13 +64,18 @@ def export(
 def current_grades(
     course: Course, wanted: list[str], outcome: Outcome
 ) -> tuple[Grades, dict[str, dict[str, RecordedSubmission]]]:
-    """Update the late penalties of these labs, and return their grades and recorded results by lab and student.
+    """Update the labs' group grades and penalties, and return their grades and recorded results by lab and student.
 
     Raises:
         CourseError: None of the labs has been graded.
     """
     with open_directory(course) as directory, folder_errors():
         apply_submission_times(directory)
+    for problem in (problem for lab in wanted for problem in share_grades(course, lab)):
+        outcome.problem(problem)
+    for lab in wanted:
+        for problem in share_grades(course, lab):
+            outcome.problem(problem)
     with open_gradebook(course) as book:
         for lab in wanted:
             refresh_penalties(book, lab)

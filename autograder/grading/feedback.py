@@ -17,6 +17,8 @@ from traitlets.config import Config
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook import open_gradebook
+from autograder.grading.group_grades import share_grades
+from autograder.grading.group_grades import share_grades
 from autograder.grading.nbgrader_scores import refresh_penalties, submissions_of
 from autograder.grading.source import quiet
 from autograder.grading.staleness import stale_warnings
@@ -28,6 +30,8 @@ NOT_FINAL = "Grades that are not final yet: {}. Parts that need manual review co
 def feedback(course: Course, name: str, out: Console) -> bool:
     """Generate feedback for every graded submission of a lab, and return whether all pages were written."""
     lab = course.lab(name)
+    for problem in share_grades(course, lab):
+        out.print(plain(problem), soft_wrap=True)
     pages = write_pages(course, lab, out)
     with open_gradebook(course) as book, book.transaction() as session:
         return all(submission.student_id in pages for submission in submissions_of(session, lab))
@@ -35,6 +39,8 @@ def feedback(course: Course, name: str, out: Console) -> bool:
 
 def write_pages(course: Course, lab: str, out: Console) -> dict[str, Path]:
     """Generate and list the pages of a lab. Return those that were written, and none left over from an earlier run."""
+    for problem in share_grades(course, lab):
+        out.print(plain(problem), soft_wrap=True)
     with open_gradebook(course) as book:
         refresh_penalties(book, lab)
         with book.transaction() as session:

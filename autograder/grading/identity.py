@@ -50,7 +50,7 @@ class Upload(Record, eq=False):
     owners: Mapped[list[str]] = mapped_column(JSON, default_factory=list)  # The students it is assigned to.
     chosen_owners: Mapped[list[str] | None] = mapped_column("answer", JSON, default=None)  # Set by the instructor.
     late: Mapped[bool] = mapped_column(default=False)
-    attachment: Mapped[int] = mapped_column(BigInteger, default=0)  # The newest Canvas attachment ID.
+    attachment: Mapped[int] = mapped_column(BigInteger, default=0)  # The newest Canvas attachment ID, or a time.
     entry: Mapped[str] = mapped_column(Text, default="")  # The alphabetically first of its archive paths.
     latest_fingerprint: Mapped[str] = mapped_column(Text, default="")  # A hash of the files in the last archive.
     fingerprint: Mapped[str] = mapped_column(Text, default="")  # A hash of the files that were extracted.
@@ -106,6 +106,16 @@ class Receipt(Record, eq=False):
     submitted: Mapped[str] = mapped_column(Text)  # In ISO format, with an offset if it is known. May be empty.
 
 
+class Discarded(Record, eq=False):
+    """An upload that the instructor has decided not to count. It is skipped until its files change."""
+
+    __tablename__ = "ds101_discarded_uploads"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    system: Mapped[str] = mapped_column(String(32), primary_key=True)
+    number: Mapped[str] = mapped_column(String(32), primary_key=True)
+    fingerprint: Mapped[str] = mapped_column(Text)
+
+
 class GroupList(Record, eq=False):
     """A groups file for one lab or, if `lab` is empty, for all others. One member's upload counts for the group.
 
@@ -123,7 +133,6 @@ class GroupCopy(Record, eq=False):
     __tablename__ = "ds101_group_copies"
     lab: Mapped[str] = mapped_column(String(128), primary_key=True)
     student: Mapped[str] = mapped_column(String(128), primary_key=True)
-    source: Mapped[str] = mapped_column(Text)
     digest: Mapped[str] = mapped_column(Text)
 
 

@@ -7,30 +7,28 @@ name counts only if it fits exactly one listed student who has no other ID and w
 from __future__ import annotations
 
 import re
+import shlex
 from collections import Counter, defaultdict
 from collections.abc import Iterable
-from typing import NamedTuple
 
 from sqlalchemy import select
 
-from autograder.grading.archive_names import CANVAS, MOODLE
+from autograder.grading.archive_names import BLACKBOARD, CANVAS, FOLDER, MOODLE
 from autograder.grading.course import CourseError, short_name
+from autograder.grading.group_matching import Match, extend_to_groups
 from autograder.grading.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.names import loose_name_key, name_key
+from autograder.grading.student_index import StudentIndex
 
 GROUP_WORD = re.compile(r"\d|\b(?:team|group|gruppe|groupe|grupo)\b", re.IGNORECASE)
 
 
-class Match(NamedTuple):
-    """The owners of an upload or, if the instructor has to decide, the candidates. Both are empty if no one fits."""
-
-    owners: tuple[str, ...] = ()
-    candidates: tuple[str, ...] = ()
-
-
 def match_uploads(directory: Directory) -> dict[Upload, Match]:
     """Match every upload of the course. No student is given two uploads for the same lab."""
-    return _Matcher(directory).match_all()
+    matches = _Matcher(directory).match_all()
+    for lab in {upload.lab for upload in matches}:
+        extend_to_groups(directory, lab, matches)
+    return matches
 
 
 def record_answer(directory: Directory, upload: Upload, students: Iterable[str]) -> None:
@@ -54,7 +52,7 @@ def format_question(upload: Upload, match: Match) -> str:
     """Describe an ambiguous upload and how to resolve it without a prompt."""
     return (
         f"{upload.lab}: {upload.label} may be {' or '.join(match.candidates)}. To decide, run "
-        f"`ds101 collect {short_name(upload.lab)} --match {upload.number}=STUDENT`."
+        f"`ds101 collect {short_name(upload.lab)} --match {shlex.quote(upload.number)}=STUDENT`."
     )
 
 
@@ -83,10 +81,22 @@ def _contradiction(directory: Directory, upload: Upload, owners: list[str]) -> s
     return f"{owners[0]} has the ID {numbers[owners[0]]}" if all(numbers.get(owner) for owner in owners) else ""
 
 
+def _format_rivals(upload: Upload, rivals: list[Upload]) -> str:
+    return (
+        f"{upload.lab}: {upload.label} and {rivals[0].label} are from the same student or group. If it should not "
+        f"count, run `ds101 collect {short_name(upload.lab)} --discard {shlex.quote(upload.number)}`."
+    )
+
+
 class _Matcher:
     def __init__(self, directory: Directory) -> None:
         self.directory = directory
         self.participants = directory.participants()
+        self.index = StudentIndex(directory)
+        self.declared = {lab: directory.declared_groups(lab) for lab in {upload.lab for upload in directory.uploads}}
+        self.submitters = {
+            upload: receipt.submitters for upload in directory.uploads if (receipt := directory.receipt(upload))
+        }
         self.by_canvas_id: dict[str, list[str]] = defaultdict(list)
         self.first_last: dict[str, set[str]] = defaultdict(set)
         self.last_first: dict[str, set[str]] = defaultdict(set)
@@ -126,7 +136,10 @@ class _Matcher:
         for upload, owners in certain.items():
             rivals = [other for student in owners for other in claims[upload.lab, student] if other is not upload]
             wins = all(upload.chosen_owners and not other.chosen_owners for other in rivals)
-            matches[upload] = Match(owners=tuple(owners)) if wins else Match(candidates=tuple(owners))
+            if wins:
+                matches[upload] = Match(owners=tuple(owners), problem=self._unknown_members(upload))
+            else:
+                matches[upload] = Match(candidates=tuple(owners), problem=_format_rivals(upload, rivals))
 
         # A Canvas ID is the same in every lab, whereas a Moodle number is valid for one lab.
         def scope(upload: Upload) -> str:
@@ -148,7 +161,7 @@ class _Matcher:
             if is_exact and len(names) == 1 and len(numbers[scope(upload), names[0]]) == 1:
                 matches[upload] = Match(owners=names)
             else:
-                matches[upload] = Match(candidates=names)
+                matches[upload] = Match(candidates=names, problem=self._unknown_members(upload))
         return matches
 
     def _certain_owners(self, upload: Upload) -> list[str] | None:
@@ -159,7 +172,12 @@ class _Matcher:
         is_listed = self.directory.is_listed
         if answer is not None and all(map(is_listed, answer)) and not _contradiction(self.directory, upload, answer):
             return answer
+        if submitters := self.submitters.get(upload):
+            found = (self.index.by_submitter(*submitter) for submitter in submitters)
+            return sorted({students.pop() for students in found if len(students) == 1}) or None
         members = self._group_members(upload)
+        if upload.system in (FOLDER, BLACKBOARD) and (named := self.index.by_identifier(upload.name)):
+            return list(named) if len(named) == 1 and (not members or members == list(named)) else None
         if upload.system == CANVAS:
             holders = self.by_canvas_id.get(upload.number, [])
             if len(holders) == 1 and holders[0] not in members:
@@ -169,12 +187,31 @@ class _Matcher:
             return [row.student]
         return members or None
 
+    def _unknown_members(self, upload: Upload) -> str:
+        """Describe the members of a Gradescope group who get no grade because they cannot be identified."""
+        submitters = self.submitters.get(upload, [])
+        unknown = [" ".join(filter(None, row)) for row in submitters if len(self.index.by_submitter(*row)) != 1]
+        if len(submitters) < 2 or not unknown or upload.chosen_owners is not None:
+            return ""
+        return (
+            f"{upload.lab}: {upload.label} is also from {', '.join(unknown)}, who cannot be found on the class list "
+            "and gets no grade. Import a class list with their email address, or name all members with --match."
+        )
+
     def _group_members(self, upload: Upload) -> list[str]:
+        key, declared = name_key(upload.name), self.declared[upload.lab]
+        named = [members for name, members in (declared or {}).items() if key and name_key(name) == key]
+        if len(named) > 1:  # "Team 1.1" and "Team 11" have the same key.
+            named = [members for name, members in (declared or {}).items() if name == upload.name]
+        if named:
+            return named[0]
         if upload.lab in self.groups:
-            return self.groups[upload.lab].get(name_key(upload.name), [])
-        if len(upload.owners) > 1:  # Groups that change for a later lab must not take away the grades of this one.
+            return self.groups[upload.lab].get(key, [])
+        members = self.groups.get("", {}).get(key, [])
+        # Groups that change for a later lab must not take away the grades of this one.
+        if len(upload.owners) > 1 and (declared is None or members):
             return [self.directory.current_id(owner) for owner in upload.owners]
-        return self.groups.get("", {}).get(name_key(upload.name), [])
+        return members
 
     def _by_name(self, upload: Upload) -> tuple[set[str], bool]:
         """Return the students whom an upload's name may refer to, and whether the name fits them exactly."""
@@ -182,10 +219,17 @@ class _Matcher:
             return set(), False
         if holders := upload.system == CANVAS and self.by_canvas_id.get(upload.number):
             return set(holders), False
+        if submitters := self.submitters.get(upload):  # A name is only a hint when the archive's ID is unknown.
+            hints = (self.similar.get(loose_name_key(name), set()) for name, _, _ in submitters)
+            return set().union(*hints), False
+        if upload.system in (FOLDER, BLACKBOARD) and (named := self.index.by_identifier(upload.name)):
+            return {*named, *self._group_members(upload)}, False
         is_last_first = upload.system == CANVAS or self.is_last_first or "," in upload.name
         index = self.last_first if is_last_first else self.first_last
         # An earlier match stays a candidate, so that it survives when the student's name changes.
         exact = set(filter(self.directory.is_listed, map(self.directory.current_id, upload.owners)))
+        if len(exact) > 1 and self.declared[upload.lab] is not None:  # Only one of them is the submitter.
+            exact = set()
         similar = set(self.similar.get(loose_name_key(upload.name), ()))
         exact_name = index.get(name_key(upload.name), set())
         for hyphen in re.finditer("-", upload.name if upload.system == MOODLE else ""):

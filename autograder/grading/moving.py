@@ -50,10 +50,7 @@ def move_submission(directory: Directory, lab: str, source: str, target: str) ->
     timestamp = read_submission(submitted, source, lab, []).timestamp if has_shared_timestamp else ""
     for entry in entries:
         _rename(entry, submitted / target / entry.name)
-    own = submitted / target / lab / TIMESTAMP
-    if timestamp and not own.parent.is_symlink() and not os.path.lexists(own):
-        own.parent.mkdir(exist_ok=True)
-        own.write_text(timestamp, encoding="utf-8")
+    _write_timestamp(submitted / target / lab, timestamp)
     directory.add_student(target)
     if submissions_of(session, lab, target):
         if submissions_of(session, lab, source):
@@ -70,6 +67,20 @@ def move_submission(directory: Directory, lab: str, source: str, target: str) ->
     for table in PER_SUBMISSION:
         session.execute(table.delete().where(table.c.lab == lab, table.c.student == target))
         session.execute(table.update().where(table.c.lab == lab, table.c.student == source).values(student=target))
+
+
+def copy_submission(course: Course, lab: str, source: str, target: str) -> None:
+    """Copy the files and the time of a submission to a student who has no files for the lab."""
+    submitted = course.folder("submitted")
+    for entry in submitted_entries(course, source, lab):
+        copy = submitted / target / entry.name
+        copy.parent.mkdir(exist_ok=True)
+        if entry.is_dir() and not entry.is_symlink():
+            shutil.copytree(entry, copy, symlinks=True)
+        else:
+            shutil.copyfile(entry, copy, follow_symlinks=False)
+    if (submitted / source / TIMESTAMP).exists():
+        _write_timestamp(submitted / target / lab, read_submission(submitted, source, lab, []).timestamp)
 
 
 def delete_grades(directory: Directory, lab: str, student: str) -> None:
@@ -105,6 +116,12 @@ def remove_if_unused(directory: Directory, student_id: str) -> None:
     for step in ("submitted", "autograded", "feedback"):
         with suppress(OSError):
             (course.folder(step) / student_id).rmdir()
+
+
+def _write_timestamp(folder: Path, timestamp: str) -> None:
+    if timestamp and not folder.is_symlink() and not os.path.lexists(folder / TIMESTAMP):
+        folder.mkdir(exist_ok=True)
+        (folder / TIMESTAMP).write_text(timestamp, encoding="utf-8")
 
 
 def _rename(source: Path, target: Path) -> None:

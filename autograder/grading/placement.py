@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -10,9 +9,18 @@ from contextlib import contextmanager
 from autograder.grading.archive_names import CANVAS
 from autograder.grading.course import Course, CourseError
 from autograder.grading.folders import FolderError
-from autograder.grading.identity import Directory, Upload, full_name, open_directory
-from autograder.grading.matching import Match, format_question, match_uploads, record_answer
-from autograder.grading.moving import delete_grades, move_submission, remove_if_unused, set_aside, submitted_entries
+from autograder.grading.group_copies import copy_within_groups
+from autograder.grading.group_matching import Match
+from autograder.grading.identity import Directory, Discarded, Upload, full_name, open_directory
+from autograder.grading.matching import format_question, match_uploads, record_answer
+from autograder.grading.moving import (
+    copy_submission,
+    delete_grades,
+    move_submission,
+    remove_if_unused,
+    set_aside,
+    submitted_entries,
+)
 from autograder.grading.names import display_name, name_key, safe_id
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.submission_files import submissions
@@ -93,10 +101,33 @@ def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
     for upload, match in matches.items():
         if match.candidates:
             outcome.problem(format_question(upload, match))
+        if match.problem:
+            outcome.problem(match.problem)
+    for lab in directory.course.labs():
+        for problem in copy_within_groups(directory, lab):
+            outcome.problem(problem)
     try:
         apply_submission_times(directory)
     except CourseError as error:  # An invalid deadlines.csv must not hide the report of what has been done.
         outcome.problem(str(error))
+
+
+def discard(directory: Directory, upload: Upload, outcome: Outcome) -> None:
+    """Set an upload's files aside, delete its grades, and keep it from being collected again."""
+    session = directory.session
+    session.merge(Discarded(upload.lab, upload.system, upload.number, upload.latest_fingerprint))
+    outcome.append(f"{upload.lab}: discarded {upload.label}.")
+    for owner in upload.owners:
+        if submitted_entries(directory.course, owner, upload.lab):
+            folder = set_aside(directory.course, owner, upload.lab)
+            outcome.append(f"  The files of {owner} are in {folder.relative_to(directory.course.root)}.")
+        delete_grades(directory, upload.lab, owner)
+    directory.uploads.remove(upload)
+    session.flush()
+    session.delete(upload)
+    for owner in upload.owners:
+        remove_if_unused(directory, owner)
+    session.commit()
 
 
 def placeholder_for(directory: Directory, upload: Upload, *, may_reuse: bool = True) -> str:
@@ -120,7 +151,10 @@ def placeholder_for(directory: Directory, upload: Upload, *, may_reuse: bool = T
         return may_reuse or not submitted_entries(directory.course, student_id, upload.lab)
 
     name = safe_id(upload.name)
-    numbered = f"{name or 'Student'} {upload.number}"
+    suffix = (
+        "(unmatched)" if upload.number == upload.name else safe_id(upload.number).encode()[:20].decode(errors="ignore")
+    )
+    numbered = f"{name or 'Student'} {suffix}".strip()
     choices = [student.id for student in directory.students.values() if lms_id and student.lms_user_id == lms_id]
     choices += [numbered] if numbered in directory.students else []
     if name and not upload.is_anonymous and all(other.name.casefold() != upload.name.casefold() for other in others):
@@ -161,13 +195,7 @@ def _place(directory: Directory, upload: Upload, owners: Sequence[str], outcome:
             move_submission(directory, lab, leaving.pop(0), target)
         elif holder:
             source = next(owner for owner in owners if submitted_entries(course, owner, lab))
-            for entry in submitted_entries(course, source, lab):
-                copy = course.folder("submitted") / target / entry.name
-                copy.parent.mkdir(exist_ok=True)
-                if entry.is_dir():
-                    shutil.copytree(entry, copy, symlinks=True)
-                else:
-                    shutil.copyfile(entry, copy, follow_symlinks=False)
+            copy_submission(course, lab, source, target)
     for former_member in leaving:
         set_aside(course, former_member, lab)
         delete_grades(directory, lab, former_member)

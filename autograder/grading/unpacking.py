@@ -5,6 +5,8 @@ from __future__ import annotations
 import errno
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
 from hashlib import sha256
 from itertools import count
 from pathlib import Path
@@ -21,12 +23,29 @@ MAX_BYTES = 2 * MAX_RAW_NOTEBOOK_BYTES
 MAX_NAME_BYTES = 120
 UTF8_FLAG = 0x800
 
+Files = dict[str, ZipInfo]  # The files of an archive, by path.
+
 
 class Entry(NamedTuple):
     """A file in an archive, with its parsed name."""
 
     info: ZipInfo
     name: EntryName
+
+
+@dataclass(eq=False)
+class Submission:
+    """The files of one student or group in an archive, and what else the archive states about them."""
+
+    entries: list[Entry]
+    submitters: list[list[str]] = field(default_factory=list)  # The name, email address and ID of each.
+    submitted: datetime | None = None
+    notes: list[str] = field(default_factory=list)
+
+    @property
+    def attachment(self) -> int:
+        """A number that is larger for a later upload, or 0 if the archive does not give an order."""
+        return max(name.attachment for _, name in self.entries)
 
 
 class Unpacked(NamedTuple):

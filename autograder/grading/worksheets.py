@@ -1,13 +1,13 @@
-"""Apply Moodle grading worksheets: work out which lab each is for, and take the submission times from it."""
+"""Work out which lab each Moodle grading worksheet is for, and apply the times in worksheets and receipts."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import UTC
+from datetime import UTC, datetime
 
 from autograder.grading.archive_names import MOODLE
 from autograder.grading.deadlines import read_deadlines
-from autograder.grading.identity import Directory, Participant
+from autograder.grading.identity import Directory, Participant, Upload
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.submission_files import TIMESTAMP
 
@@ -36,9 +36,9 @@ def assign_worksheets(directory: Directory) -> None:
 
 
 def apply_submission_times(directory: Directory) -> None:
-    """Write the worksheets' submission times to `timestamp.txt` and to the gradebook.
+    """Write the known submission times to `timestamp.txt` and to the gradebook.
 
-    Moodle gives the times without a zone, so they are taken to be in the zone of the lab's deadline. A timestamp that
+    A time without a zone, as Moodle gives it, is taken to be in the zone of the lab's deadline. A timestamp that
     the instructor wrote is never overwritten.
 
     Raises:
@@ -46,18 +46,24 @@ def apply_submission_times(directory: Directory) -> None:
         OSError: A timestamp cannot be written.
     """
     participants = directory.participants()
-    if not participants:
-        return
-    deadlines = read_deadlines(directory.course)
     by_student = {(row.lab, row.student): row for row in participants.values()}
-    for upload in directory.uploads:
+
+    def time_of(upload: Upload) -> datetime | None:
+        if receipt := directory.receipt(upload):
+            return datetime.fromisoformat(receipt.submitted) if receipt.submitted else None
         row = participants.get((upload.lab, upload.number))
         if row is None or not row.fits(upload):  # The members of a group all have the same time.
             row = by_student.get((upload.lab, upload.owners[0]))
-        if upload.system != MOODLE or row is None or row.submitted is None:
-            continue
+        return row.submitted if row and upload.system == MOODLE else None
+
+    times = {upload: time for upload in directory.uploads if (time := time_of(upload))}
+    if not times:
+        return
+    deadlines = read_deadlines(directory.course)
+    for upload, time in times.items():
         rule = deadlines.rule(upload.lab, upload.owners[0])
-        moment = row.submitted.replace(tzinfo=rule.local_zone if rule else UTC).astimezone(UTC).replace(tzinfo=None)
+        zone = time.tzinfo or (rule.local_zone if rule else UTC)
+        moment = time.replace(tzinfo=zone).astimezone(UTC).replace(tzinfo=None)
         text = f"{moment} UTC\n"
         for owner in upload.owners:
             path = directory.course.folder("submitted") / owner / upload.lab / TIMESTAMP

@@ -80,6 +80,7 @@ def test_help_lists_the_instructors_commands_in_their_own_panel() -> None:
     commands = re.findall(r"^[│|] ([\w-]+)", panel, re.MULTILINE)
     assert commands == [
         "students",
+        "groups",
         "collect",
         "grade",
         "feedback",
@@ -88,5 +89,7 @@ def test_help_lists_the_instructors_commands_in_their_own_panel() -> None:
         "export",
         "release",
         "doctor",
+        "exam",
         "new-lab",
+        "slides",
     ]

@@ -1,0 +1,97 @@
+"""Recognize where an archive comes from, and divide its files into submissions.
+
+The layout is decided for the archive as a whole. Students choose the names of their files, so one name that resembles
+another system's must not change whom a file belongs to.
+"""
+
+from __future__ import annotations
+
+import unicodedata
+from collections import Counter, defaultdict
+from zipfile import ZipFile
+
+from autograder.grading.archive_names import BLACKBOARD, CANVAS, FOLDER, GRADESCOPE, parse_entry
+from autograder.grading.blackboard_archives import parse_attempt, read_blackboard
+from autograder.grading.folder_archives import read_folders, student_folders
+from autograder.grading.gradescope_archives import find_metadata, read_gradescope
+from autograder.grading.identity import Directory
+from autograder.grading.names import is_notebook
+from autograder.grading.placement import Outcome
+from autograder.grading.student_index import StudentIndex
+from autograder.grading.unpacking import Entry, Files, Submission, entry_path, printable
+
+CANVAS_OR_MOODLE = "Canvas or Moodle"
+
+
+def read_submissions(archive: ZipFile, directory: Directory, lab: str, strays: Outcome) -> list[Submission]:
+    """Return the submissions in an archive, and report all other files in `strays`."""
+    files = _files(archive, strays)
+    labs, index = directory.course.labs(), StudentIndex(directory)
+    folders = student_folders(files, labs, lambda name: index.is_known(name, lab))
+    votes = Counter({CANVAS_OR_MOODLE: 0, BLACKBOARD: 0, FOLDER: 0})  # A tie goes to the first.
+    canvas_ids = set(directory.canvas_ids().values())
+    has_only_attempts = all("_attempt_" in path for path in files)
+    layouts = {path: _layout(path, canvas_ids, has_only_attempts) for path in files}
+    for name, paths in folders.items():
+        inside = Counter(layouts.pop(path) for path in paths)
+        votes[FOLDER if index.by_identifier(name) else inside.most_common(1)[0][0]] += 1
+    votes.update(layout for layout in layouts.values() if layout != FOLDER)
+    layout = max(votes, key=votes.__getitem__)
+    if metadata := find_metadata(files):
+        known = {upload.number for upload in directory.uploads if (upload.lab, upload.system) == (lab, GRADESCOPE)}
+        submissions = read_gradescope(archive, files, metadata, known, strays)
+    elif layout == BLACKBOARD:
+        submissions = read_blackboard(archive, files, lab)
+    elif layout == FOLDER:
+        submissions = read_folders(files, folders, lab, labs)
+    else:
+        submissions = _read_canvas_or_moodle(files, canvas_ids, strays)
+    for path in files:
+        report = strays.problem if is_notebook(path) or path.casefold().endswith(".zip") else strays.append
+        report(f"{printable(path)}: not collected, because its name does not identify a student.")
+    return submissions
+
+
+def _files(archive: ZipFile, strays: Outcome) -> Files:
+    files: Files = {}
+    for info in archive.infolist():
+        original = entry_path(info)
+        parts = [part for part in unicodedata.normalize("NFC", original).replace("\\", "/").split("/") if part != "."]
+        if not parts or not parts[-1]:
+            continue
+        if "__MACOSX" in parts or parts[-1] == ".DS_Store":
+            strays.append(f"{printable(original)}: ignored, because it is macOS metadata.")
+            continue
+        path = "/".join(parts).lstrip("/")
+        while path in files:  # A zip file can have two entries with the same name.
+            stem, dot, extension = path.rpartition(".")
+            path = f"{stem} (2).{extension}" if dot and "/" not in extension else f"{path} (2)"
+        files[path] = info
+    return files
+
+
+def _layout(path: str, canvas_ids: set[str], has_only_attempts: bool) -> str:
+    """Return the layout that one file suggests."""
+    folder, slash, file = path.rpartition("/")
+    if attempt := parse_attempt(file):
+        # Either a student on Canvas or Moodle imitated Blackboard, or the assignment's title resembles their prefixes.
+        outer = parse_entry(f"{folder}{slash}{attempt.prefix}", canvas_ids)
+        if outer is None or (outer.system == CANVAS and outer.number not in canvas_ids and has_only_attempts):
+            return BLACKBOARD
+    return CANVAS_OR_MOODLE if parse_entry(path) else FOLDER
+
+
+def _read_canvas_or_moodle(files: Files, canvas_ids: set[str], strays: Outcome) -> list[Submission]:
+    by_submitter: dict[tuple[str, str], list[Entry]] = defaultdict(list)
+    for path, info in list(files.items()):
+        if name := parse_entry(entry_path(info), canvas_ids):
+            by_submitter[name.system, name.number].append(Entry(files.pop(path), name))
+    for key, entries in list(by_submitter.items()):
+        # The files may be from two students.
+        if sum(name.guessed and is_notebook(name.path) for _, name in entries) > 1:
+            for info, _ in by_submitter.pop(key):
+                strays.problem(
+                    f"{printable(entry_path(info))}: not collected, because it is unclear which number is the user ID. "
+                    "Import the Canvas gradebook with `ds101 students`, and collect the archive again."
+                )
+    return [Submission(entries) for entries in by_submitter.values()]

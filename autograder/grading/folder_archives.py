@@ -1,0 +1,85 @@
+"""Read an archive that has one folder or zip file for each student or group, possibly inside wrapper folders."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from autograder.grading.archive_names import FOLDER, EntryName, short_number
+from autograder.grading.names import is_lab_title, is_notebook
+from autograder.grading.unpacking import Entry, Files, Submission
+
+MAX_WRAPPERS = 8
+Folders = dict[str, dict[str, str]]  # By the folder's name, each file's path in the archive and in the folder.
+
+
+def student_folders(paths: Iterable[str], labs: Sequence[str], is_known: Callable[[str], bool]) -> Folders:
+    """Divide files among students. Files that are in no student's folder are omitted.
+
+    >>> student_folders(["all/ida/a.ipynb", "all/tom.zip", "all/notes.txt"], [], lambda name: False)
+    {'ida': {'all/ida/a.ipynb': 'a.ipynb'}, 'tom': {'all/tom.zip': 'tom.zip'}}
+
+    Args:
+        paths: The paths in the archive.
+        labs: The labs of the course. A folder that is named after a lab is not taken for a student's.
+        is_known: Returns whether a name is that of a student or group.
+    """
+
+    def descend(files: dict[str, str], depth: int) -> Iterator[tuple[str, dict[str, str]]]:
+        children = _children(files)
+        is_single = sum(map(_has_work, children.values())) <= 1
+        for name, inner in children.items():
+            names = [
+                child
+                for child, content in _children(inner).items()
+                if _has_work(content) and not any(is_lab_title(child, lab) for lab in labs)
+            ]
+            is_zip = list(inner.values()) == [f"{name}.zip"]
+            is_wrapper = (is_single and bool(names)) or sum(map(is_known, names)) > 1
+            if is_wrapper and not is_zip and not is_known(name) and depth < MAX_WRAPPERS:
+                yield from descend(inner, depth + 1)
+            else:
+                yield name, inner
+
+    folders: Folders = {}
+    for name, files in descend({path: path for path in paths}, 0):
+        # Folders with the same name in two sections may belong to two students.
+        folders[name if name not in folders else f"{name} ({len(folders)})"] = files
+    return folders
+
+
+def read_folders(files: Files, folders: Folders, lab: str, labs: Sequence[str]) -> list[Submission]:
+    """Return a submission for each folder, and remove the files from `files`."""
+    submissions = []
+    for name, paths in folders.items():
+        entries, others = [], set()
+        for path, inner in paths.items():
+            top, slash, rest = inner.partition("/")
+            info = files.pop(path)
+            if slash and any(other != lab and is_lab_title(top, other) for other in labs) and _has_lab(paths, lab):
+                others.add(top)
+            else:
+                inner = rest if slash and is_lab_title(top, lab) else inner
+                entries.append(Entry(info, EntryName(FOLDER, short_number(name), name, inner)))
+        notes = [f"{other}/ was ignored, because it is another lab" for other in sorted(others)]
+        submissions.append(Submission(entries, notes=notes))
+    return submissions
+
+
+def _children(files: dict[str, str]) -> Folders:
+    children: Folders = defaultdict(dict)
+    for path, inner in files.items():
+        top, slash, rest = inner.partition("/")
+        if slash and not top.startswith(".ipynb_checkpoints"):
+            children[top][path] = rest
+        elif top.casefold().endswith(".zip"):
+            children[top[:-4] or top][path] = top
+    return children
+
+
+def _has_work(files: dict[str, str]) -> bool:
+    return any(is_notebook(path) or path.casefold().endswith(".zip") for path in files)
+
+
+def _has_lab(files: dict[str, str], lab: str) -> bool:
+    return any(is_lab_title(inner.partition("/")[0], lab) for inner in files.values())

@@ -1,0 +1,180 @@
+"""A group is graded once, every member gets the result, and contradictions are reported."""
+
+from __future__ import annotations
+
+import io
+from pathlib import Path
+
+import nbformat
+import pytest
+from grading_course import LAB, ROOT, calls, make_course, released, run, scores, solved, submit
+from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
+from nbgrader.api import Gradebook
+from rich.console import Console
+
+from autograder.grading.answers import write_answers
+from autograder.grading.archives import collect
+from autograder.grading.course import Course, CourseError
+from autograder.grading.feedback import feedback
+from autograder.grading.group_lists import import_groups, read_groups
+from autograder.grading.groups import read_partners
+from autograder.grading.identity import open_directory
+from autograder.grading.placement import Outcome, reconcile_course
+from autograder.grading.report import write_report
+
+pytestmark = pytest.mark.grading
+GROUPS = "group,student\nRed,ivogl\nRed,bkim\nRed,wli\nBlue,lwei\n"
+RED = ("bkim", "ivogl", "wli")
+
+
+@pytest.fixture
+def course(tmp_path: Path) -> Course:
+    course = make_course(tmp_path / "course")
+    enroll(course, CANVAS_GRADEBOOK)
+    return course
+
+
+def declare(course: Course, table: str = GROUPS, lab: str = "") -> Outcome:
+    (course.root / "groups.csv").write_text(table, encoding="utf-8")
+    return import_groups(course, course.root / "groups.csv", lab)
+
+
+def review(course: Course, student: str, cell: str, score: float, comment: str = "") -> None:
+    """Enter a grade as formgrader does."""
+    with Gradebook(course.db_url) as book:
+        row = book.find_grade(cell, LAB, LAB, student)
+        row.manual_score, row.needs_manual_grade = score, False
+        if comment:
+            book.find_comment(cell, LAB, LAB, student).manual_comment = comment
+        book.db.commit()
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        f"voglida_5001_900_{NOTEBOOK}",
+        f"red_5001_900_{NOTEBOOK}",
+        moodle("Ida Vogl", 7),
+        moodle("Red", 7),
+        f"Lab 1_Red_attempt_2026-10-12-09-00-00_{NOTEBOOK}",
+        f"all/Red/{NOTEBOOK}",
+        f"all/ivogl/{NOTEBOOK}",
+    ],
+)
+def test_one_upload_counts_for_the_current_members(course: Course, entry: str) -> None:
+    declare(course)
+    assert collect_files(course, {entry: 3}).complete
+    assert placed(course) == dict.fromkeys(RED, 3)
+    assert declare(course, GROUPS.replace("Red,wli", "Red,bkim2")).complete
+    assert placed(course) == dict.fromkeys(("bkim", "bkim2", "ivogl"), 3)
+
+
+def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
+    source = nbformat.read(ROOT / "solutions" / LAB / NOTEBOOK, as_version=4)
+    cells = [cell for cell in source.cells if cell.metadata.get("nbgrader", {}).get("solution")]
+    written = next(cell.metadata.nbgrader.grade_id for cell in cells if cell.cell_type == "markdown")
+    notebook = solved(
+        released(), source, {cell.metadata.nbgrader.grade_id for cell in cells if cell.cell_type == "code"}
+    )
+    next(
+        cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == written
+    ).source = "Ours"
+    submit(course, "ivogl", notebook=notebook)
+    declare(course)
+    assert run(course)[0]
+    assert calls(course) == 1
+    assert "shared</td>" not in write_report(course, LAB, None).read_text()
+    assert write_answers(course, LAB, None).read_text().count("Ours") == 1
+
+    def finals() -> set[str]:
+        grades = column(exported(course), "student", "lab01_final")
+        return {grades[student] for student in RED}
+
+    review(course, "wli", written, 1, "Well argued.")
+    feedback(course, LAB, Console(file=io.StringIO()))
+    for student in RED:
+        assert "Well argued." in (course.folder("feedback") / student / LAB / f"{LAB}.html").read_text()
+    (first,) = finals()
+    review(course, "bkim", written, 2)
+    assert list(map(float, finals())) == [float(first) + 1]
+
+    review(course, "bkim", written, 0)
+    review(course, "wli", written, 1)
+    for _ in range(2):
+        outcome = Outcome()
+        assert {column(exported(course, "canvas", outcome), "ID", f"{LAB} (88123)")[n] for n in ("5001", "5002")} == {
+            ""
+        }
+        assert "different grades" in outcome[0]
+    review(course, "wli", written, 1)
+    assert finals() == {first}
+    assert run(course, students=("wli",))[0]
+    assert calls(course) == 2
+    assert {scores(course)[student, written][1:] for student in RED} == {(1, False)}
+
+    submit(course, "lwei", notebook=notebook)
+    run(course)
+    assert "bkim+ivogl+wli and lwei" in write_report(course, LAB, None).read_text()
+
+
+def test_different_uploads_by_one_group_are_reported_until_one_is_discarded(course: Course) -> None:
+    files = {f"voglida_5001_900_{NOTEBOOK}": 3, f"kimben_5002_901_{NOTEBOOK}": 1}
+    collect_files(course, files)
+    outcome = declare(course)
+    assert not outcome.complete
+    assert "group Red has different uploads" in outcome[-1]
+    assert placed(course) == {"ivogl": 3, "bkim": 1}
+    assert collect(course, LAB, None, discards=["5002"]).complete
+    assert collect_files(course, files).complete
+    assert work(1) in [path.read_bytes() for path in course.folder("submitted").glob(".replaced/**/*.ipynb")]
+    grade(course)
+    outcome = Outcome()
+    grades = column(exported(course, "canvas", outcome), "ID", f"{LAB} (88123)")
+    assert grades == {"5001": "3", "5002": "3", "5003": "", "5031": "3", "5032": ""}
+    assert outcome.complete
+
+
+def test_copies_follow_a_submission_that_was_not_collected(course: Course) -> None:
+    declare(course)
+    for score in (1, 2):
+        submit(course, "wli", notebook=work(score))
+        assert reconcile_course(course).complete
+        assert placed(course) == dict.fromkeys(RED, score)
+    submit(course, "bkim", notebook=work(4))
+    assert "bkim and wli are in group Red, but submitted different files" in reconcile_course(course)[0]
+    assert placed(course) == {"bkim": 4, "wli": 2}
+
+
+def test_the_groups_of_the_course_leave_graded_labs_alone(course: Course) -> None:
+    collect_files(course, {f"ivogl/{NOTEBOOK}": 3})
+    grade(course)
+    assert "keep their groups" in declare(course)[-1]
+    assert placed(course) == {"ivogl": 3}
+    declare(course, lab=LAB)
+    assert placed(course) == dict.fromkeys(RED, 3)
+    import_groups(course, None, LAB)
+    assert placed(course) == {"ivogl": 3}
+
+
+def test_the_copies_in_an_older_moodle_archive_form_groups(course: Course) -> None:
+    names = ("Team-1-Ida Vogl", "Team-1-Wei Li", "Team-2-Li Wei")
+    collect_files(course, {moodle(name, number): 3 for number, name in enumerate(names)})
+    assert set(read_partners(course, LAB).values()) == {("ivogl", "wli")}
+
+
+def test_groups_files_are_read_in_every_layout_and_checked(course: Course) -> None:
+    path = course.root / "groups.csv"
+    with open_directory(course) as directory:
+        for table in (
+            'Team,Members\nRed,"Ida Vogl, BKIM"\n',
+            "group,members\nRed,ivogl bkim\n",
+            'group;member1;member2;member3\nRed;"Vogl, Ida";S2;\n',
+            "name,login_id,group_name\nx,ivogl,Red\ny,bkim,red\nz,wli,\n",
+        ):
+            path.write_text(table)
+            assert read_groups(path, directory) == {"Red": ["ivogl", "bkim"]}
+    with pytest.raises(CourseError, match=r"(?s)line 6: ivogl is in both.*line 7: there is no.*may be bkim or bkim2"):
+        declare(course, GROUPS + "Blue,ivogl\nBlue,nobody\nBlue,Ben Kim\n")
+    assert read_partners(course, LAB) == {}
+    with pytest.raises(CourseError, match='is in both "A" and "B"'):
+        enroll(course, "email,group\na@example.edu,A\na@example.edu,B\n")
