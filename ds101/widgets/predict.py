@@ -95,11 +95,11 @@ class Prediction:
         actual = format_number(outcome) if isinstance(outcome, float) else str(outcome).removesuffix(".")
         if self.choice is None:
             return Comparison(f"You made no prediction. Actual result: {actual}.")
-        correct = self._choice_for(outcome)
+        correct = self.choice_for(outcome)
         symbol = "" if correct is None else "✓ " if correct == self.choice else "✗ "
         return Comparison(f"{symbol}You predicted: {self.choice}. Actual result: {actual}.")
 
-    def _choice_for(self, outcome: object) -> str | None:
+    def choice_for(self, outcome: object) -> str | None:
         """Return the choice that matches the outcome, or None if that can't be determined."""
         if str(outcome) in self.choices:
             return str(outcome)

@@ -1,0 +1,112 @@
+// Presents a deck: fitting, navigation, answers, speaker notes and printing.
+
+const slides = [...document.querySelectorAll(".slide")];
+const playerOf = (slide) => slide.querySelector(".ds101-player")?.view;
+let current = 0;
+let notesWindow;
+
+// Players are enlarged with a transform, so their canvases need more pixels than their layout size suggests.
+window.devicePixelRatio = 3;
+
+// Fonts differ between computers, so the final text sizes are chosen here. They never fall below these minimums.
+function fit(slide) {
+  const body = slide.querySelector(".body");
+  const tooTall = () => body.scrollHeight > body.clientHeight + 1;
+  const code = slide.querySelector(".code pre");
+  for (let size = 25; code && size >= 19 && (tooTall() || code.scrollWidth > code.clientWidth); size--)
+    slide.style.setProperty("--code", `${size}px`);
+  for (let size = 31; size >= 26 && tooTall(); size--) slide.style.fontSize = `${size}px`;
+  const player = slide.querySelector(".ds101-player");
+  if (!player) return;
+  new ResizeObserver(() => {
+    const { clientWidth, clientHeight } = player.parentElement;
+    player.style.setProperty("--zoom", Math.min(clientWidth / player.offsetWidth, clientHeight / player.offsetHeight));
+  }).observe(player);
+}
+
+function show(index, revealed = false) {
+  if (!slides[index]) return;
+  playerOf(slides[current])?.pause();
+  document.activeElement.blur();
+  slides[current].classList.remove("current");
+  current = index;
+  slides[current].classList.add("current");
+  slides[current].classList.toggle("revealed", revealed);
+  history.replaceState(null, "", `#${current + 1}`);
+  updateNotes();
+}
+
+// Moves one step in either direction. An answer is a step of its own.
+function step(forward) {
+  const slide = slides[current];
+  if (slide.querySelector(".answer") && slide.classList.contains("revealed") !== forward)
+    slide.classList.toggle("revealed");
+  else show(current + (forward ? 1 : -1), !forward);
+}
+
+function openNotes() {
+  notesWindow = window.open("", "ds101-notes", "width=720,height=800");
+  if (!notesWindow) return;
+  notesWindow.document.title = "Speaker notes";
+  notesWindow.document.body.style.cssText = "margin: 24px; font: 20px/1.45 system-ui, sans-serif";
+  notesWindow.onkeydown = onKey;
+  updateNotes();
+}
+
+function updateNotes() {
+  if (!notesWindow || notesWindow.closed) return;
+  const html = (selector, index = current) => slides[index]?.querySelector(selector)?.innerHTML ?? "";
+  notesWindow.document.body.innerHTML = `<style>pre { font-size: 13px; overflow-x: auto }</style>
+    <h2>${current + 1}. ${html("h2")}</h2><p><small>Next: ${html("h2", current + 1) || "the end"}</small></p>
+    ${html("aside")}<div>${html(".answer")}</div>`;
+  notesWindow.scrollTo(0, 0);
+}
+
+function onKey(event) {
+  if (event.altKey || event.ctrlKey || event.metaKey) return;
+  const always = {
+    PageDown: () => step(true),
+    PageUp: () => step(false),
+    Escape: () => document.activeElement.blur(),
+    p: () => playerOf(slides[current])?.toggle(),
+    n: openNotes,
+    f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
+  };
+  // A player or button that has the focus keeps these keys for itself.
+  const unlessFocused = {
+    ArrowRight: () => step(true),
+    ArrowLeft: () => step(false),
+    " ": () => step(!event.shiftKey),
+    Home: () => show(0),
+    End: () => show(slides.length - 1),
+  };
+  const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
+  const focused = event.target.closest(key === " " ? ".ds101-player, button" : ".ds101-player");
+  const action = always[key] ?? (focused ? undefined : unlessFocused[key]);
+  if (!action) return;
+  event.preventDefault();
+  action();
+}
+
+const showLinkedSlide = () => show(slides[Number(location.hash.slice(1)) - 1] ? Number(location.hash.slice(1)) - 1 : 0);
+const scale = () => document.body.style.setProperty("--scale", Math.min(innerWidth / 1366, innerHeight / 768));
+
+addEventListener("keydown", onKey, true); // Players stop their key events from bubbling.
+addEventListener("resize", scale);
+addEventListener("hashchange", showLinkedSlide);
+addEventListener("beforeprint", () => {
+  for (const slide of slides) {
+    slide.classList.add("revealed");
+    playerOf(slide)?.goTo(Number.POSITIVE_INFINITY);
+  }
+});
+addEventListener("afterprint", () => {
+  for (const slide of slides) playerOf(slide)?.goTo(0);
+  show(current);
+});
+document.getElementById("previous").onclick = () => step(false);
+document.getElementById("next").onclick = () => step(true);
+document.getElementById("notes").onclick = openNotes;
+slides.forEach(fit);
+scale();
+showLinkedSlide();
