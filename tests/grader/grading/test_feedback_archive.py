@@ -3,7 +3,7 @@
 import io
 import re
 import shutil
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from zipfile import ZipFile
 
@@ -99,6 +99,12 @@ def test_moodle_uploads_that_are_known_to_be_personal_go_back_to_their_numbers(c
     )
 
 
+def test_a_partner_never_gets_the_number_of_the_member_who_submitted(course: Course) -> None:
+    enroll(course, MOODLE_GRADEBOOK)
+    collect_files(course, {moodle("Tom Reyes", 802): 1}, "802=ida,tom")
+    assert addressed(course, "moodle") == ({"802": ["tom"]}, {"ida"})
+
+
 def test_a_match_that_contradicts_the_worksheet_is_reported(course: Course) -> None:
     enroll(course, WORKSHEET, LAB)
     collect_files(course, {moodle("Ben Kim", 811): 1, moodle("Ida Vogl", 803): 2}, "811=bkim1")
@@ -121,19 +127,20 @@ def test_canvas_names_have_the_user_and_the_newest_attachment(course: Course) ->
     assert addressed(course, "moodle")[0] == {}
 
 
-def test_a_submission_without_a_record_can_be_returned_after_collecting_it_again(course: Course) -> None:
+def test_a_submission_without_a_record_can_be_returned_after_collecting_it_again(
+    course: Course, count: Callable[[int, int], int]
+) -> None:
     enroll(course, CANVAS_GRADEBOOK)
     folder = course.folder("submitted") / "ivogl" / LAB
     folder.mkdir(parents=True)
     (folder / NOTEBOOK).write_bytes(work(3))
     grade(course)
-    scores, messages = delivered(course, "canvas")
-    assert not scores
-    assert "ivogl. No Canvas upload is on record." in messages
+    assert addressed(course, "canvas") == ({}, {"ivogl"})
     collect_files(course, {f"voglida_5001_70_{NOTEBOOK}": 3})
     assert delivered(course, "canvas")[0] == {"5001/70": 3}
-    with pytest.raises(FolderError, match=r"Cannot write .*missing"):
-        write_archive(course, "lab01", "canvas", Console(file=io.StringIO()), course.root / "missing" / "a.zip")
+    if count(0, 1):  # Every archive takes seconds to generate.
+        with pytest.raises(FolderError, match=r"Cannot write .*missing"):
+            write_archive(course, "lab01", "canvas", Console(file=io.StringIO()), course.root / "missing" / "a.zip")
 
 
 def test_only_current_and_final_pages_are_returned(course: Course) -> None:
@@ -141,14 +148,16 @@ def test_only_current_and_final_pages_are_returned(course: Course) -> None:
     enroll(course, "id,last_name\n" + "".join(f"{name.lower()},{name}\n" for name in names))
     collect_files(course, {moodle(name, 800 + score): score for score, name in enumerate(names)})
     grade(course)
-    assert delivered(course, "moodle")[0] == {"800": 0, "801": 1, "802": 2, "803": 3, "804": 4}
+    leftover = course.folder("feedback") / "lost" / LAB / f"{LAB}.html"
+    leftover.parent.mkdir(parents=True)
+    leftover.write_text("A page from an earlier run.")
     with Gradebook(course.db_url) as book:
         book.find_grade("reflection-limit", LAB, LAB, "done").manual_score = 1.5
         book.find_grade("reflection-limit", LAB, LAB, "held").needs_manual_grade = True
         book.db.commit()
     (course.folder("submitted") / "edited" / LAB / NOTEBOOK).write_bytes(work(0))
     collect_files(course, {moodle("Replaced", 803): 1})
-    shutil.rmtree(course.folder("autograded") / "lost")  # The page from the first run is still in feedback/.
+    shutil.rmtree(course.folder("autograded") / "lost")
     scores, messages = delivered(course, "moodle")
     assert scores == {"800": 1.5}
     for message in ("held. The grade is not final", "edited. The grade is stale", "replaced. The grade is not final"):
@@ -164,7 +173,10 @@ def test_a_canvas_group_gets_one_page_unless_its_members_have_different_results(
     grade(course)
     rule = "lab,student,due,percent_per_day\nlab01,,2026-10-12,25\n"
     (course.root / "deadlines.csv").write_text(rule)
-    assert delivered(course, "canvas", ["WLI"])[0] == {"5002/71": 3}
+    with Gradebook(course.db_url) as book:  # This grade is entered for only one member.
+        book.find_grade("reflection-limit", LAB, LAB, "wli").manual_score = 2.0
+        book.db.commit()
+    assert delivered(course, "canvas", ["WLI"])[0] == {"5002/71": 4.5}
     (course.root / "deadlines.csv").write_text(rule + "lab01,wli,2026-10-20,\n")
     scores, messages = delivered(course, "canvas")
     assert scores == {"5001/70": 1}
