@@ -13,7 +13,6 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.deadlines import Rule, read_deadlines
 from autograder.grading.gradebook import RecordedSubmission, open_gradebook
 from autograder.grading.group_grades import share_grades
-from autograder.grading.group_grades import share_grades
 from autograder.grading.identity import Directory, open_directory
 from autograder.grading.late_penalty import raw_score
 from autograder.grading.lms_tables import FORMATS, FORMULA_PREFIXES, Grades, LabGrade, Table
@@ -71,8 +70,6 @@ def current_grades(
     """
     with open_directory(course) as directory, folder_errors():
         apply_submission_times(directory)
-    for problem in (problem for lab in wanted for problem in share_grades(course, lab)):
-        outcome.problem(problem)
     for lab in wanted:
         for problem in share_grades(course, lab):
             outcome.problem(problem)

@@ -18,7 +18,6 @@ from traitlets.config import Config
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook import open_gradebook
 from autograder.grading.group_grades import share_grades
-from autograder.grading.group_grades import share_grades
 from autograder.grading.nbgrader_scores import refresh_penalties, submissions_of
 from autograder.grading.source import quiet
 from autograder.grading.staleness import stale_warnings
@@ -39,8 +38,6 @@ def feedback(course: Course, name: str, out: Console) -> bool:
 
 def write_pages(course: Course, lab: str, out: Console) -> dict[str, Path]:
     """Generate and list the pages of a lab. Return those that were written, and none left over from an earlier run."""
-    for problem in share_grades(course, lab):
-        out.print(plain(problem), soft_wrap=True)
     with open_gradebook(course) as book:
         refresh_penalties(book, lab)
         with book.transaction() as session:
