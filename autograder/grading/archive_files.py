@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+import io
 import os
 import shutil
 import tarfile
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import IO, NamedTuple
-from zipfile import ZipFile, is_zipfile
+from zipfile import ZipFile, ZipInfo, is_zipfile
 
+from autograder.grading.archive_names import parse_entry
 from autograder.grading.course import CourseError
+from autograder.grading.names import is_notebook
 from autograder.grading.placement import Outcome
 from autograder.grading.submission_files import ZIP_ERRORS
-from autograder.grading.unpacking import printable
+from autograder.grading.unpacking import entry_path, printable
 
 MAX_FILES = 100_000
 MAX_BYTES = 4 << 30
@@ -29,8 +32,10 @@ class _File(NamedTuple):
 
 
 @contextmanager
-def open_archive(path: Path, outcome: Outcome) -> Iterator[ZipFile]:
+def open_archive(path: Path, is_student: Callable[[str], bool], outcome: Outcome) -> Iterator[ZipFile]:
     """Open an archive or a folder, and report the links and special files in it, which are never followed.
+
+    If it holds nothing but a zip file of several submissions, whose path names no student, that file is opened.
 
     Raises:
         CourseError: It cannot be read, or it is too large to convert.
@@ -44,7 +49,7 @@ def open_archive(path: Path, outcome: Outcome) -> Iterator[ZipFile]:
             else:
                 files = None
             source = path if files is None else _convert(path, files, stack.enter_context(TemporaryFile()), outcome)
-            archive = stack.enter_context(ZipFile(source))
+            archive = _unwrap(stack.enter_context(ZipFile(source)), is_student, stack)
         except (*ZIP_ERRORS, tarfile.TarError) as error:
             if isinstance(error, CourseError):
                 raise
@@ -52,6 +57,27 @@ def open_archive(path: Path, outcome: Outcome) -> Iterator[ZipFile]:
                 f"{path} cannot be read as a zip file, a tar file or a folder ({error}). Download it again."
             ) from error
         yield archive
+
+
+def _unwrap(archive: ZipFile, is_student: Callable[[str], bool], stack: ExitStack) -> ZipFile:
+    files = _visible_files(archive)
+    if len(files) != 1 or files[0].file_size > MAX_BYTES or not (path := entry_path(files[0])).endswith(".zip"):
+        return archive
+    parts = path.removesuffix(".zip").split("/")
+    if parse_entry(path) or any(map(is_student, parts)):
+        return archive
+    with suppress(*ZIP_ERRORS), archive.open(files[0]) as content:
+        copy = stack.enter_context(TemporaryFile())
+        shutil.copyfileobj(content, copy)
+        inner = stack.enter_context(ZipFile(copy))
+        if sum(is_notebook(info.filename) or info.filename.endswith(".zip") for info in _visible_files(inner)) > 1:
+            return inner
+    return archive
+
+
+def _visible_files(archive: ZipFile) -> list[ZipInfo]:
+    hidden = {"__MACOSX", ".DS_Store", ".ipynb_checkpoints"}
+    return [info for info in archive.infolist() if not info.is_dir() and hidden.isdisjoint(info.filename.split("/"))]
 
 
 def _is_tar(path: Path) -> bool:
@@ -68,7 +94,7 @@ def _folder_files(folder: Path) -> Iterator[_File]:
         for path in (Path(parent, name) for name in (*folders, *sorted(names))):
             relative = path.relative_to(folder).as_posix()
             if path.is_file() and not path.is_symlink():
-                yield _File(relative, path.stat().st_size, partial(open, path, "rb"))
+                yield _File(relative, path.stat().st_size, partial(io.FileIO, path))
             elif path.is_symlink() or not path.is_dir():
                 yield _File(relative, 0, None)
 

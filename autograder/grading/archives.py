@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from zipfile import ZipFile
 from zlib import crc32
@@ -21,6 +22,7 @@ from autograder.grading.matching import record_answer
 from autograder.grading.moving import set_aside, submitted_entries
 from autograder.grading.names import is_notebook, mentions_lab, name_key
 from autograder.grading.placement import Ask, Outcome, conclude, discard, folder_errors, placeholder_for, reconcile
+from autograder.grading.student_index import StudentIndex
 from autograder.grading.submission_files import STAGING, TIMESTAMP
 from autograder.grading.unpacking import Entry, Submission, Unpacked, entry_path, fingerprint, printable, unpack
 
@@ -62,7 +64,7 @@ def collect(
             raise CourseError(f"{archive} is or contains submitted/. Name a folder that has only the new submissions.")
         else:
             strays = Outcome()
-            with open_archive(archive, strays) as file:
+            with open_archive(archive, partial(StudentIndex(directory).is_known, lab=lab), strays) as file:
                 _collect_archive(directory, lab, file, answers, force, outcome, strays)
         for upload in unwanted:
             discard(directory, upload, outcome)

@@ -25,15 +25,21 @@ def student_folders(paths: Iterable[str], labs: Sequence[str], is_known: Callabl
         is_known: Returns whether a name is that of a student or group.
     """
 
+    def candidates(files: dict[str, str], depth: int) -> list[str]:
+        """Return the subfolders that may be a student's, looking through those that are named after a lab."""
+        names = []
+        for name, inner in _children(files).items():
+            if not any(is_lab_title(name, lab) for lab in labs):
+                names += [name] if _has_work(inner) else []
+            elif depth < MAX_WRAPPERS:
+                names += candidates(inner, depth + 1)
+        return names
+
     def descend(files: dict[str, str], depth: int) -> Iterator[tuple[str, dict[str, str]]]:
         children = _children(files)
         is_single = sum(map(_has_work, children.values())) <= 1
         for name, inner in children.items():
-            names = [
-                child
-                for child, content in _children(inner).items()
-                if _has_work(content) and not any(is_lab_title(child, lab) for lab in labs)
-            ]
+            names = candidates(inner, depth)
             is_zip = list(inner.values()) == [f"{name}.zip"]
             is_wrapper = (is_single and bool(names)) or sum(map(is_known, names)) > 1
             if is_wrapper and not is_zip and not is_known(name) and depth < MAX_WRAPPERS:

@@ -59,5 +59,5 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
 def _digest(directory: Directory, lab: str, student: str) -> str:
     """Return a hash of a submission's files, followed by its time."""
     course = directory.course
-    submitted = read_submission(course.folder("submitted"), student, lab, list(course.directory.ignore))
+    submitted = read_submission(course.folder("submitted"), student, lab, list(course.directory.ignore), course.labs())
     return f"{submitted.digest} {submitted.timestamp}"

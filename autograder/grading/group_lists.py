@@ -69,12 +69,12 @@ def read_groups(path: Path, directory: Directory) -> dict[str, list[str]]:
     for line, cells in table.rows:
         where = f"{path.name}, line {line}"
         title = titles.setdefault(cells["group"].casefold(), cells["group"])
-        texts = [text for column in MEMBER_COLUMNS for text in _split(cells[column], index)]
-        if len(texts) > 1 and not title:
+        members = [text for column in MEMBER_COLUMNS for text in _split(cells[column], index)]
+        if len(members) > 1 and not title:
             errors.append(f"{where}: the group has no name.")
-        if title and not texts:
+        if title and not members:
             errors.append(f"{where}: the row for {title} names no student.")
-        for text in texts if title else ():
+        for text in members if title else ():
             students = sorted(_find(text, index))
             if not students:
                 errors.append(f'{where}: there is no student "{text}" on the class list. Use an ID or email address.')

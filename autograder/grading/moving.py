@@ -25,7 +25,9 @@ def submitted_entries(course: Course, student: str, lab: str) -> list[Path]:
         names = [] if folder.is_symlink() else sorted(os.listdir(folder))
     except (FileNotFoundError, NotADirectoryError):
         return []
-    return [folder / name for name in names if mentions_lab(name, lab) and not name.startswith(".")]
+    names = [name for name in names if (name == lab or mentions_lab(name, lab)) and not name.startswith(".")]
+    others = set(course.labs()) - {lab} if set(names) - {lab} else set()  # quiz2 is not a submission for quiz.
+    return [folder / name for name in names if name.removesuffix(".ipynb") not in others]
 
 
 def set_aside(course: Course, student: str, lab: str) -> Path:
@@ -47,7 +49,7 @@ def move_submission(directory: Directory, lab: str, source: str, target: str) ->
     entries = submitted_entries(course, source, lab)
     submitted = course.folder("submitted")
     has_shared_timestamp = entries and (submitted / source / TIMESTAMP).exists()
-    timestamp = read_submission(submitted, source, lab, []).timestamp if has_shared_timestamp else ""
+    timestamp = read_submission(submitted, source, lab, [], course.labs()).timestamp if has_shared_timestamp else ""
     for entry in entries:
         _rename(entry, submitted / target / entry.name)
     _write_timestamp(submitted / target / lab, timestamp)
@@ -80,7 +82,7 @@ def copy_submission(course: Course, lab: str, source: str, target: str) -> None:
         else:
             shutil.copyfile(entry, copy, follow_symlinks=False)
     if (submitted / source / TIMESTAMP).exists():
-        _write_timestamp(submitted / target / lab, read_submission(submitted, source, lab, []).timestamp)
+        _write_timestamp(submitted / target / lab, read_submission(submitted, source, lab, [], course.labs()).timestamp)
 
 
 def delete_grades(directory: Directory, lab: str, student: str) -> None:

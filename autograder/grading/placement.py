@@ -209,7 +209,7 @@ def _merge_placeholders(directory: Directory, outcome: Outcome) -> None:
     """Move submissions that did not come from `collect`, such as folders made by hand, to their listed students."""
     course = directory.course
     labs = course.labs()
-    folders = {student for lab in labs for student in submissions(course.folder("submitted"), lab)}
+    folders = {student for lab in labs for student in submissions(course.folder("submitted"), lab, labs)}
     held = {(upload.lab, owner) for upload in directory.uploads for owner in upload.owners}
     for source, target in _same_students(directory, folders, {owner for _, owner in held}).items():
         if source.casefold() == target.casefold() and target not in folders and source in folders:

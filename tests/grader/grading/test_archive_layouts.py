@@ -98,7 +98,7 @@ def test_gradescope_groups_resubmissions_and_unknown_members(course: Course) -> 
         collect_files(course, {"submission_metadata.yml": b"a: ["})
 
 
-@pytest.mark.parametrize("form", ["folder", "zip", "gztar"])
+@pytest.mark.parametrize("form", ["folder", "zip", "gztar", "zip in a zip"])
 def test_one_folder_per_student_is_collected(course: Course, tmp_path: Path, form: str) -> None:
     enroll(course, CLASS)
     with ZipFile(zipped := io.BytesIO(), "w") as archive:
@@ -115,7 +115,12 @@ def test_one_folder_per_student_is_collected(course: Course, tmp_path: Path, for
         (path := tmp_path / "in" / name).parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(content)
     source = tmp_path / "in"
-    outcome = collect(course, LAB, source if form == "folder" else Path(shutil.make_archive(str(source), form, source)))
+    if form != "folder":
+        source = Path(shutil.make_archive(str(source), form.split()[0], source))
+    if form == "zip in a zip":
+        outcome = collect_files(course, {"download/all.zip": source.read_bytes()})
+    else:
+        outcome = collect(course, LAB, source)
     assert placed(course) == {"ida": 1, "tom": 2, "ben": 3, "stranger": 4}
     assert "lost.ipynb: not collected" in "".join(outcome)
     assert not outcome.complete
