@@ -16,8 +16,10 @@ from nbformat import NotebookNode
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.edits import is_written, name_of
 from autograder.grading.gradebook import open_gradebook
+from autograder.grading.groups import read_partners
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.pages import graded_notebooks, write_page
+from autograder.grading.source import released_notebook
 from autograder.notebooks.formulas import render
 from autograder.notebooks.html import sanitize_html
 
@@ -51,8 +53,8 @@ def write_answers(course: Course, name: str, output: Path | None) -> Path:
         CourseError: The lab has no grades yet, or the page cannot be written.
     """
     lab = course.lab(name)
-    source = nbformat.read(course.folder("source") / lab / f"{lab}.ipynb", as_version=4)
-    released = nbformat.read(course.folder("release") / lab / f"{lab}.ipynb", as_version=4)
+    source = nbformat.read(course.folder("source") / lab / f"{course.notebook_name(lab)}.ipynb", as_version=4)
+    released = released_notebook(course, lab)
     students, comments, notices = _read_gradebook(course, lab)
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
@@ -71,15 +73,17 @@ def write_answers(course: Course, name: str, output: Path | None) -> Path:
         if cell.cell_type == "markdown" and cell.metadata.get("nbgrader", {}).get("grade")
     }
     placeholders = {name_of(cell): cell for cell in released.cells}
-    unreadable = set(students)
+    unreadable, partners, shown = set(students), read_partners(course, lab), set()
     for student, notebook in graded_notebooks(course, lab):
         for cell in notebook.cells if student in students else ():
             unreadable.discard(student)
             if question := questions.get(name_of(cell)):
                 written = question.name not in placeholders or is_written(cell, placeholders[question.name])
                 notice = notices.get((student, question.name), "")
-                if written or notice:
-                    question.answers.append(Answer(_html(cell) if written else "", student, notice))
+                authors = ", ".join(partners.get(student, (student,)))
+                if (written or notice) and (key := (authors, question.name, cell.source)) not in shown:
+                    shown.add(key)
+                    question.answers.append(Answer(_html(cell) if written else "", authors, notice))
     path = output or course.root / f"marks-{short_name(lab)}-answers.html"
     return write_page("answers.html.j2", path, lab=lab, questions=questions.values(), unreadable=sorted(unreadable))
 

@@ -57,7 +57,8 @@ def write_report(course: Course, name: str, output: Path | None) -> Path:
     code = {student: _code(notebook) for student, notebook in graded_notebooks(course, lab) if student in graded}
     partners = read_partners(course, lab)
     # A group is compared as one author, so that its members are not reported for having the same code.
-    code = {"+".join(partners.get(student, (student,))): text for student, text in code.items()}
+    authors = {partners.get(student, (student,)) for student in code}
+    code = {"+".join(names): "\n".join(dict.fromkeys(code.get(name, "") for name in names)) for names in authors}
     return write_page(
         "report.html.j2",
         path,
