@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from pathlib import Path
 
 from autograder.grading.course import Course, CourseError, short_name
@@ -68,7 +69,7 @@ def read_groups(path: Path, directory: Directory) -> dict[str, list[str]]:
     errors = []
     for line, cells in table.rows:
         where = f"{path.name}, line {line}"
-        title = titles.setdefault(cells["group"].casefold(), cells["group"])
+        title = titles.setdefault(unicodedata.normalize("NFKC", cells["group"]).casefold().rstrip("."), cells["group"])
         members = [text for column in MEMBER_COLUMNS for text in _split(cells[column], index)]
         if len(members) > 1 and not title:
             errors.append(f"{where}: the group has no name.")

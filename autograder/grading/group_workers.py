@@ -18,7 +18,7 @@ class GroupWorkers:
 
     def __init__(self, workers: Workers, partners: Partners) -> None:
         self._workers, self._partners = workers, partners
-        self._results: dict[str, Result | NoResult] = {}
+        self._results: dict[str, Result] = {}
         self._served: dict[str, set[str]] = defaultdict(set)
 
     def run(self, jobs: Iterator[Prepared]) -> Iterator[tuple[Prepared, Result | NoResult]]:
@@ -39,12 +39,13 @@ class GroupWorkers:
                     yield prepared
 
         for prepared, outcome in self._workers.run(distinct()):
-            if prepared.student in self._partners:
-                key = self._key(prepared)
-                self._results[key] = outcome
-                ready.extend((key, member) for member in waiting.pop(key))
-            else:
+            if prepared.student not in self._partners:
                 yield prepared, outcome
+            elif isinstance(outcome, NoResult):  # A failure is not kept, so that a retry runs the job again.
+                yield from ((member, outcome) for member in waiting.pop(self._key(prepared)))
+            else:
+                self._results[key := self._key(prepared)] = outcome
+                ready.extend((key, member) for member in waiting.pop(key))
             while ready:
                 yield self._serve(*ready.popleft())
         while ready:
@@ -55,9 +56,9 @@ class GroupWorkers:
         parts = (self._partners[job.student], prepared.digest, job.questions, job.alone)
         return sha256(ascii(parts).encode() + job.notebook).hexdigest()
 
-    def _serve(self, key: str, prepared: Prepared) -> tuple[Prepared, Result | NoResult]:
+    def _serve(self, key: str, prepared: Prepared) -> tuple[Prepared, Result]:
         outcome = self._results[key]
         self._served[key].add(prepared.student)
         if len(self._served[key]) == len(self._partners[prepared.student]):
             del self._results[key], self._served[key]
-        return prepared, replace(outcome, student=prepared.student) if isinstance(outcome, Result) else outcome
+        return prepared, replace(outcome, student=prepared.student)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, ROOT, calls, make_course, released, run, scores, solved, submit
+from grading_course import LAB, ROOT, calls, make_course, recorded, released, run, scores, solved, submit
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
 from nbgrader.api import Gradebook
 from rich.console import Console
@@ -115,6 +115,14 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
     submit(course, "lwei", notebook=notebook)
     run(course)
     assert "bkim+ivogl+wli and lwei" in write_report(course, LAB, None).read_text()
+
+
+def test_an_undecided_group_is_retried_once_for_all_members(course: Course) -> None:
+    submit(course, "ivogl", do="open")
+    declare(course)
+    assert run(course)[0]
+    assert calls(course) == 2
+    assert all(grade.points is not None for student in RED for grade in recorded(course)[student].grades.values())
 
 
 def test_different_uploads_by_one_group_are_reported_until_one_is_discarded(course: Course) -> None:
