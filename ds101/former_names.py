@@ -104,8 +104,8 @@ def current_path(name: str) -> str:
 
 def _aliases_in(module_name: str) -> dict[str, str]:
     """Return the old names that a module offers, each with the full current name."""
-    entries = ((*old.rpartition(".")[::2], current) for old, current in ATTRIBUTES.items())
-    return {name: current for module, name, current in entries if module == module_name}
+    candidates = [old for old in ATTRIBUTES if old.startswith(module_name)]  # This runs for every import.
+    return {old.rpartition(".")[2]: ATTRIBUTES[old] for old in candidates if old.rpartition(".")[0] == module_name}
 
 
 def _add_aliases(module: ModuleType, imported_as: str) -> None:

@@ -9,17 +9,32 @@ The package declares where each name is defined, and then behaves as if it had i
 
 from __future__ import annotations
 
+import copyreg
 import sys
 from collections.abc import Callable, Mapping
 from importlib import import_module
+from types import ModuleType
 from typing import Any
+
+
+class _PackageWithNamesakes(ModuleType):
+    """A package that exports functions with the same names as their submodules, such as `ds101.draw.timeline`."""
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        # Python binds each submodule to its package when it is first imported, which would hide the function.
+        if isinstance(value, ModuleType) and name in self.__all__:
+            value = getattr(value, name)
+        super().__setattr__(name, value)
+
+
+copyreg.pickle(_PackageWithNamesakes, lambda package: (import_module, (package.__name__,)))  # type: ignore[arg-type]
 
 
 def lazy_imports(package: str, modules: Mapping[str, str]) -> tuple[Callable[[str], Any], Callable[[], list[str]]]:
     """Build the module-level `__getattr__` and `__dir__` functions of a package.
 
-    The package's submodules are also loaded on first access. No submodule may share a name with a key of `modules`,
-    because importing the submodule would overwrite that attribute.
+    The package's submodules are also loaded on first access. If a function has the same name as the submodule that
+    defines it, the package's attribute is the function.
 
     Args:
         package: The name of the package.
@@ -28,6 +43,8 @@ def lazy_imports(package: str, modules: Mapping[str, str]) -> tuple[Callable[[st
     Returns:
         The functions to assign to `__getattr__` and `__dir__`.
     """
+    if any(name == module for name, module in modules.items()):
+        sys.modules[package].__class__ = _PackageWithNamesakes
 
     def load(name: str) -> Any:
         if name in modules:

@@ -160,6 +160,7 @@ def main(fd: int, lab: str, *flags: str) -> None:
     import_for(lab)
     if "checks" in flags:
         importlib.import_module("ds101.labs.specification").find_lab(lab)
+        importlib.import_module("encodings.idna")  # Otherwise, each process imports it when it first opens a socket.
     gc.freeze()
     ForkServer(socket.socket(fileno=fd), solutions, own_namespace="alone" in flags, node="node" in flags).serve()
 

@@ -134,7 +134,11 @@ class _Decoder:
     def _read_l(self, parts: list[Any], depth: int) -> list[Any]:
         container: list[Any] = []
         complete = self._register(container)
-        container += [self.value(part, depth) for part in parts]
+        if list in map(type, parts):
+            container += [self.value(part, depth) for part in parts]
+        else:  # Strings and numbers need no decoding, and a check may ask for tens of thousands of them.
+            self._count(len(parts))
+            container += parts
         complete()
         return container
 

@@ -53,28 +53,33 @@ Verdict.BROKEN
 ✗  bob  Get() → None  0.2–0.3 s  cannot be placed
 """
 
-from ds101.checks.budget import Budget
-from ds101.checks.convergence import converged, converges, healed_at
-from ds101.checks.fields import Named
-from ds101.checks.first_violation import FirstViolation
-from ds101.checks.invariants import Invariant, invariant
-from ds101.checks.linearizability import linearizable
-from ds101.checks.maps import Delete, Map, Snapshot
-from ds101.checks.messages import within_budget
-from ds101.checks.model import ANY, DEPENDS, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall
-from ds101.checks.objects import Acquire, Add, Counter, Dequeue, Enqueue, Lock, Queue, Release
-from ds101.checks.registers import Append, Cas, Read, Register, Write
-from ds101.checks.result import Check, CheckResult, broken, check, holds, inconclusive
-from ds101.checks.sequential import sequentially_consistent
-from ds101.checks.serializability import check_isolation, serializable
-from ds101.checks.sessions import (
-    causally_consistent,
-    monotonic_reads,
-    monotonic_writes,
-    read_your_writes,
-    writes_follow_reads,
-)
-from ds101.checks.staleness import Lag, Staleness, fresh, staleness
+from typing import TYPE_CHECKING
+
+from ds101.lazy import lazy_imports
+
+if TYPE_CHECKING:
+    from ds101.checks.budget import Budget
+    from ds101.checks.convergence import converged, converges, healed_at
+    from ds101.checks.fields import Named
+    from ds101.checks.first_violation import FirstViolation
+    from ds101.checks.invariants import Invariant, invariant
+    from ds101.checks.linearizability import linearizable
+    from ds101.checks.maps import Delete, Map, Snapshot
+    from ds101.checks.messages import within_budget
+    from ds101.checks.model import ANY, DEPENDS, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall
+    from ds101.checks.objects import Acquire, Add, Counter, Dequeue, Enqueue, Lock, Queue, Release
+    from ds101.checks.registers import Append, Cas, Read, Register, Write
+    from ds101.checks.result import Check, CheckResult, broken, check, holds, inconclusive
+    from ds101.checks.sequential import sequentially_consistent
+    from ds101.checks.serializability import check_isolation, serializable
+    from ds101.checks.sessions import (
+        causally_consistent,
+        monotonic_reads,
+        monotonic_writes,
+        read_your_writes,
+        writes_follow_reads,
+    )
+    from ds101.checks.staleness import Lag, Staleness, fresh, staleness
 
 __all__ = [
     "ANY",
@@ -130,3 +135,61 @@ __all__ = [
     "within_budget",
     "writes_follow_reads",
 ]
+# The imports are lazy because every grading sandbox imports this package, often only for `CheckResult`.
+__getattr__, __dir__ = lazy_imports(
+    __name__,
+    {
+        "ANY": "model",
+        "Acquire": "objects",
+        "Add": "objects",
+        "Append": "registers",
+        "Budget": "budget",
+        "Cas": "registers",
+        "Check": "result",
+        "CheckResult": "result",
+        "Counter": "objects",
+        "DEPENDS": "model",
+        "Delete": "maps",
+        "Dequeue": "objects",
+        "Effect": "model",
+        "Enqueue": "objects",
+        "FirstViolation": "first_violation",
+        "Invariant": "invariants",
+        "Lag": "staleness",
+        "Lock": "objects",
+        "Map": "maps",
+        "Model": "model",
+        "ModelCall": "model",
+        "Named": "fields",
+        "Queue": "objects",
+        "REFUSED": "model",
+        "Read": "registers",
+        "Register": "registers",
+        "Release": "objects",
+        "SAME": "model",
+        "Snapshot": "maps",
+        "Staleness": "staleness",
+        "UNKNOWN": "model",
+        "Write": "registers",
+        "broken": "result",
+        "causally_consistent": "sessions",
+        "check": "result",
+        "check_isolation": "serializability",
+        "converged": "convergence",
+        "converges": "convergence",
+        "fresh": "staleness",
+        "healed_at": "convergence",
+        "holds": "result",
+        "inconclusive": "result",
+        "invariant": "invariants",
+        "linearizable": "linearizability",
+        "monotonic_reads": "sessions",
+        "monotonic_writes": "sessions",
+        "read_your_writes": "sessions",
+        "sequentially_consistent": "sequential",
+        "serializable": "serializability",
+        "staleness": "staleness",
+        "within_budget": "messages",
+        "writes_follow_reads": "sessions",
+    },
+)

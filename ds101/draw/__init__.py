@@ -22,14 +22,19 @@ The stages that produce a space-time diagram:
 - text_format.py, alt_text.py         format labels and the alternative text
 """
 
-from ds101.draw.failure_summary import picture_of, steps_of
-from ds101.draw.page import as_html
-from ds101.draw.plots import bars, curve, dots
-from ds101.draw.requests import requests
-from ds101.draw.spacetime import spacetime
-from ds101.draw.text_view import as_text
-from ds101.draw.timeline import Bar, timeline
-from ds101.draw.topology import topology
+from typing import TYPE_CHECKING
+
+from ds101.lazy import lazy_imports
+
+if TYPE_CHECKING:
+    from ds101.draw.failure_summary import picture_of, steps_of
+    from ds101.draw.page import as_html
+    from ds101.draw.plots import bars, curve, dots
+    from ds101.draw.requests import requests
+    from ds101.draw.spacetime import spacetime
+    from ds101.draw.text_view import as_text
+    from ds101.draw.timeline import Bar, timeline
+    from ds101.draw.topology import topology
 
 __all__ = [
     "Bar",
@@ -45,3 +50,21 @@ __all__ = [
     "timeline",
     "topology",
 ]
+# The imports are lazy because every grading sandbox imports this package, often only to format text.
+__getattr__, __dir__ = lazy_imports(
+    __name__,
+    {
+        "Bar": "timeline",
+        "as_html": "page",
+        "as_text": "text_view",
+        "bars": "plots",
+        "curve": "plots",
+        "dots": "plots",
+        "picture_of": "failure_summary",
+        "requests": "requests",
+        "spacetime": "spacetime",
+        "steps_of": "failure_summary",
+        "timeline": "timeline",
+        "topology": "topology",
+    },
+)

@@ -21,6 +21,7 @@ from __future__ import annotations
 import importlib
 import inspect
 import pkgutil
+import sys
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
@@ -310,10 +311,12 @@ def find_lab(name: str) -> Lab:
         Mistake: If no lab with automatic checks has this name.
     """
     short = name.split("-")[0].split("_")[0]
-    modules = pkgutil.iter_modules(importlib.import_module("ds101.labs").__path__)
-    known = sorted({module.name for module in modules if module.name[3:].isdigit()})
-    if short not in known:
-        raise Mistake(f"There are no checks for {name!r}. The labs with checks are {', '.join(known)}.")
+    is_imported = short[3:].isdigit() and f"ds101.labs.{short}" in sys.modules
+    if not is_imported:  # Listing the labs reads many folders, and grading looks up its lab dozens of times.
+        modules = pkgutil.iter_modules(importlib.import_module("ds101.labs").__path__)
+        known = sorted({module.name for module in modules if module.name[3:].isdigit()})
+        if short not in known:
+            raise Mistake(f"There are no checks for {name!r}. The labs with checks are {', '.join(known)}.")
     package = importlib.import_module(f"ds101.labs.{short}")
     lab = getattr(package, "LAB", None) or getattr(importlib.import_module(f"{package.__name__}.lab"), "LAB", None)
     if not isinstance(lab, Lab) or lab.name != short:

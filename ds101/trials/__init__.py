@@ -22,16 +22,21 @@
 - counterexample.py `Counterexample`, which explains, saves and replays a failing trial
 """
 
-from ds101.trials.counterexample import Counterexample, reproduce_in_simulation
-from ds101.trials.fault_timeline import FaultTimeline
-from ds101.trials.generator import FullTrials, TrialGenerator
-from ds101.trials.handmade_trace import TraceBuilder
-from ds101.trials.ordering import Ordering, shortest_ordering
-from ds101.trials.search import Found, first_failure
-from ds101.trials.shrinking import shrink_trial
-from ds101.trials.system import System, Turn
-from ds101.trials.trial import Run, Trial
-from ds101.trials.truncation import truncate_at_violation
+from typing import TYPE_CHECKING
+
+from ds101.lazy import lazy_imports
+
+if TYPE_CHECKING:
+    from ds101.trials.counterexample import Counterexample, reproduce_in_simulation
+    from ds101.trials.fault_timeline import FaultTimeline
+    from ds101.trials.generator import FullTrials, TrialGenerator
+    from ds101.trials.handmade_trace import TraceBuilder
+    from ds101.trials.ordering import Ordering, shortest_ordering
+    from ds101.trials.search import Found, first_failure
+    from ds101.trials.shrinking import shrink_trial
+    from ds101.trials.system import System, Turn
+    from ds101.trials.trial import Run, Trial
+    from ds101.trials.truncation import truncate_at_violation
 
 __all__ = [
     "Counterexample",
@@ -51,3 +56,25 @@ __all__ = [
     "shrink_trial",
     "truncate_at_violation",
 ]
+# The imports are lazy because a lab without nodes needs neither the simulator nor the model checker.
+__getattr__, __dir__ = lazy_imports(
+    __name__,
+    {
+        "Counterexample": "counterexample",
+        "FaultTimeline": "fault_timeline",
+        "Found": "search",
+        "FullTrials": "generator",
+        "Ordering": "ordering",
+        "Run": "trial",
+        "System": "system",
+        "TraceBuilder": "handmade_trace",
+        "Trial": "trial",
+        "TrialGenerator": "generator",
+        "Turn": "system",
+        "first_failure": "search",
+        "reproduce_in_simulation": "counterexample",
+        "shortest_ordering": "ordering",
+        "shrink_trial": "shrinking",
+        "truncate_at_violation": "truncation",
+    },
+)
