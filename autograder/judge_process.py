@@ -167,6 +167,9 @@ def serve(own_namespace: bool) -> None:
     os.dup2(2, 1)  # Stray prints must not corrupt the replies.
     gc.set_threshold(GC_THRESHOLD)
     from autograder.judge.notebook import warm_up  # Only this process needs the slow import.
+    from ds101.labs.cases import judge_by_cases
+    from ds101.labs.specification import find_lab
+    from ds101.processes.forked_launcher import fork_supervisor
 
     if own_namespace:
         unavailable_reason()  # The result is cached, so all jobs share one probe.
@@ -175,8 +178,10 @@ def serve(own_namespace: bool) -> None:
             lab, request = pickle.loads(_read(jobs))
         except EOFError:
             return
+        by_cases = False
         with suppress(Exception):  # A job that needs the lab will hit the same error and report it.
             warm_up(lab)
+            by_cases = find_lab(lab).judging is judge_by_cases
         gc.freeze()  # Otherwise, a collection in the fork would copy all of this process's memory.
         reader, writer = os.pipe()
         pid = os.fork()
@@ -184,6 +189,9 @@ def serve(own_namespace: bool) -> None:
             os.close(reader)
             jobs.close()
             replies.close()
+            if by_cases:  # Such a lab starts only small helpers, such as proxies, so a large parent does no harm.
+                with suppress(OSError):  # The job then starts an ordinary supervisor.
+                    fork_supervisor()
             _run_job(request, writer)
         os.close(writer)
         with os.fdopen(reader, "rb", 0) as pipe:

@@ -15,7 +15,9 @@ from typing import TYPE_CHECKING, Any
 from ds101.checks.result import CheckResult
 from ds101.console import printable
 from ds101.host import Display, notebook_display
+from ds101.labs.cases import judge_by_cases
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
+from ds101.labs.isolated_call import runner_of
 from ds101.labs.report import Report
 from ds101.labs.specification import DEFER, Effort, Lab, Parts, Property, find_lab
 from ds101.model.attribute_names import allowing_unused_names
@@ -137,8 +139,11 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
     specification = find_lab(lab)
     parts = specification.parts_among(solution)
     asked = _select(specification, parts, only, effort)
-    for module in dict.fromkeys(prop.check.__module__ for prop in asked):
-        preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
+    if specification.judging is judge_by_cases and runner_of(*parts.values()):
+        preload(runner_of.__module__)  # The parts run in a sandbox, so no local process needs the lab's code.
+    else:
+        for module in dict.fromkeys(prop.check.__module__ for prop in asked):
+            preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
     evaluator = specification.judging(parts, asked, effort)
     findings: dict[str, CheckResult] = {}
     first = ""

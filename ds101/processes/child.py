@@ -45,7 +45,7 @@ def run_child(title: str, payload: bytes, output: Connection, disk: Disk | None,
     parent = multiprocessing.parent_process()
     assert parent is not None
     if start_method == "fork":
-        _close_descriptors_except({output.fileno(), parent.sentinel, *([disk.fileno()] if disk else [])})
+        close_descriptors_except({output.fileno(), parent.sentinel, *([disk.fileno()] if disk else [])})
     _detach_from_terminal()
     _set_title(f"ds101 {title}")
     kill_on_parent_exit(parent)
@@ -70,7 +70,7 @@ def run_child(title: str, payload: bytes, output: Connection, disk: Disk | None,
         sys.stdout.flush()
 
 
-def _close_descriptors_except(kept: set[int]) -> None:
+def close_descriptors_except(kept: set[int]) -> None:
     """Close inherited descriptors, so that this process cannot keep a sibling's connections open."""
     first = 3
     for descriptor in sorted(kept):

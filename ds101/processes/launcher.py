@@ -211,9 +211,12 @@ class Launcher:
         with suppress(OSError):
             with socket.fromfd(self.connection.fileno(), socket.AF_INET, socket.SOCK_STREAM) as link:
                 link.shutdown(socket.SHUT_RDWR)
-        with suppress(subprocess.TimeoutExpired):
-            self.supervisor.wait(5.0)
+        self._await_exit(5.0)
         self.cleaned_up.wait(5.0)
+
+    def _await_exit(self, timeout: float) -> None:
+        with suppress(subprocess.TimeoutExpired):
+            self.supervisor.wait(timeout)
 
     def _listen(self) -> None:
         """Dispatch the supervisor's reports. This runs on a background thread."""
@@ -273,6 +276,5 @@ class Launcher:
             handle.kill()
             self._on_exited(key, KILLED)
         self.connection.close()
-        with suppress(subprocess.TimeoutExpired):
-            self.supervisor.wait(5.0)
+        self._await_exit(5.0)
         self.cleaned_up.set()

@@ -14,6 +14,7 @@ from typing import Any
 
 from ds101.errors import ClosedError, LaunchError, Mistake, Timeout
 from ds101.processes import Process, spawn
+from ds101.processes.launcher import preload
 from ds101.processes.link import accept_from_child
 from ds101.proxy import control
 from ds101.proxy.faults import ByteLink, Cut, Fault, HalfOpen
@@ -73,6 +74,7 @@ class Proxy:
         self._faults = itertools.count(1)
         self._lock = threading.Lock()
         token = secrets.token_hex(16)
+        preload("ds101.proxy.server")  # Otherwise, every proxy's process would import it again.
         with socket.create_server(("127.0.0.1", 0)) as listener:
             control_port = listener.getsockname()[1]
             self.process = spawn(serve, self.server, _port(port, minimum=0), seed, control_port, token, name="proxy")
