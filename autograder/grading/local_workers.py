@@ -5,11 +5,14 @@ The standard library's pools are unsuitable: one dead process breaks the whole p
 
 from __future__ import annotations
 
+import compileall
 import multiprocessing
+import os
 import signal
 import time
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cache
 from multiprocessing import resource_tracker
 from multiprocessing.connection import Connection, wait
 from typing import TYPE_CHECKING, Self
@@ -17,7 +20,9 @@ from typing import TYPE_CHECKING, Self
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.workers import RESUME_HINT, WORKER_DIED, ClusterError, Execute, NoResult, check_result
 from autograder.jobs import Job, Result
+from autograder.sandbox.bubblewrap import ROOT
 from autograder.sandbox.errors import NoSandbox
+from ds101.processes.capacity import capacity
 from ds101.processes.child import kill_on_parent_exit
 from ds101.processes.interrupts import uninterrupted
 
@@ -26,6 +31,10 @@ if TYPE_CHECKING:
 
 SPAWN = multiprocessing.get_context("spawn")
 POLL_INTERVAL = 0.1  # seconds between checks for an interrupt
+# A job computes first and waits later. Workers that start together stay synchronized: they all compete for the CPU and
+# then all leave it idle. Beyond the first few, new workers therefore start at intervals.
+IMMEDIATE_WORKERS_PER_CORE = 2
+STAGGER = 3.0  # seconds between new workers, divided by the number of cores
 
 
 class LocalWorkers:
@@ -35,11 +44,13 @@ class LocalWorkers:
         self.execute, self.count, self.time_limit = execute, count, time_limit
         self._idle: list[_Worker] = []
         self._busy: list[_Worker] = []  # in the order in which their jobs started
+        self._cores = capacity().cores
+        self._next_start = 0.0  # the earliest time for the next staggered worker
 
     def run(self, jobs: Iterator[Prepared]) -> Iterator[tuple[Prepared, Result | NoResult]]:
         try:
             for prepared in jobs:
-                if len(self._busy) == self.count:
+                if len(self._busy) == self.count or self._answers_before_next_start():
                     yield self._next_outcome()
                 worker = self._idle_worker()
                 self._busy.append(worker)
@@ -49,10 +60,22 @@ class LocalWorkers:
         finally:
             _kill(self._busy)
 
+    def _answers_before_next_start(self) -> bool:
+        """Wait until a job can be given to a new or idle worker, or return True as soon as a busy worker replies."""
+        if self._idle or len(self._busy) < IMMEDIATE_WORKERS_PER_CORE * self._cores:
+            return False
+        while (remaining := self._next_start - time.monotonic()) > 0:
+            if wait([busy.pipe for busy in self._busy], min(remaining, POLL_INTERVAL)):
+                return True
+            raise_if_interrupted()
+        return False
+
     def _idle_worker(self) -> _Worker:
         while self._idle:
             if (worker := self._idle.pop()).process.is_alive():
                 return worker
+        refresh_bytecode()
+        self._next_start = time.monotonic() + STAGGER / self._cores
         return _Worker(self.execute)
 
     def _next_outcome(self) -> tuple[Prepared, Result | NoResult]:
@@ -80,6 +103,14 @@ class LocalWorkers:
     def __exit__(self, *_: object) -> None:
         _kill(self._busy)
         _kill(self._idle)
+
+
+@cache
+def refresh_bytecode() -> None:
+    """Compile the modules that have changed since installation. Sandboxes cannot save bytecode, so each would do it."""
+    for folder in (ROOT / "ds101", ROOT / "autograder" / "inside"):
+        if os.access(folder, os.W_OK):
+            compileall.compile_dir(folder, quiet=2)
 
 
 class _Worker:
