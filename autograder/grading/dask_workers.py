@@ -8,7 +8,7 @@ import queue
 import textwrap
 import time
 import warnings
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import Any
@@ -16,16 +16,19 @@ from typing import Any
 import dask
 from distributed import Client, Future, KilledWorker, Security
 
+import ds101
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.prepare import Prepared
-from autograder.grading.workers import RESUME_HINT, WORKER_DIED, ClusterError, Execute, NoResult, check_result
-from autograder.jobs import Job, Result
+from autograder.grading.workers import RESUME_HINT, ClusterError, Execute, NoResult, check_result, execute_with_version
+from autograder.jobs import Result
 from autograder.sandbox.errors import NoSandbox
 
 POLL_INTERVAL = 1.0  # seconds between checks for overdue jobs and interrupts
 SCHEDULER_TIMEOUT = 30  # seconds to wait for the scheduler to respond
+CLOSE_TIMEOUT = 5  # seconds; an unreachable scheduler never confirms that the client has left
 LOST = "The connection to the Dask scheduler was lost"
-RESTART = "Restart the scheduler and its workers."
+RESTART = "Check the network, and restart the scheduler if it has stopped."
+DISCONNECTED = "died or became unreachable"
 TLS_HELP = "Check the address and the certificates as described in docs/instructors/clusters.md."
 
 SETTINGS = {
@@ -58,6 +61,7 @@ class DaskWorkers:
     time_limit: float
     _in_flight: dict[Future[Any], InFlightJob] = field(default_factory=dict)
     _finished: queue.SimpleQueue[Future[Any]] = field(default_factory=queue.SimpleQueue)
+    _suspects: set[str] = field(default_factory=set)  # the workers whose last job ended in a cluster fault
     _checked_at: float = 0.0
 
     def run(self, jobs: Iterator[Prepared]) -> Iterator[tuple[Prepared, Result | NoResult]]:
@@ -81,7 +85,7 @@ class DaskWorkers:
                 with suppress(queue.Empty):
                     future = self._finished.get(timeout=POLL_INTERVAL)
                     if running := self._in_flight.pop(future, None):
-                        yield running.prepared, self._outcome(future, running.prepared.job)
+                        yield running.prepared, self._outcome(future, running)
                 yield from self._overdue()
         finally:
             with suppress(ClusterError), self._scheduler_call():
@@ -89,8 +93,14 @@ class DaskWorkers:
             self._in_flight.clear()
 
     def _idle_worker(self) -> str:
-        """Return the address of an idle worker, or an empty string if all are busy."""
-        return min(self._workers() - {running.worker for running in self._in_flight.values()}, default="")
+        """Return the address of an idle worker, or an empty string if all are busy.
+
+        A broken worker fails quickly and is therefore always idle, so suspects are used only if no other is connected.
+        """
+        connected = self._workers()
+        self._suspects &= connected
+        usable = connected - self._suspects or connected
+        return min(usable - {running.worker for running in self._in_flight.values()}, default="")
 
     def _workers(self) -> set[str]:
         with self._scheduler_call():
@@ -110,26 +120,31 @@ class DaskWorkers:
             raise ClusterError(f"{LOST}. {RESTART} {RESUME_HINT}")
 
     def _start(self, prepared: Prepared, worker: str) -> None:
+        task = (execute_with_version, ds101.__version__, self.execute, prepared.job)
         with self._scheduler_call():
-            future = self.client.submit(
-                self.execute, prepared.job, pure=False, retries=0, workers=[worker], allow_other_workers=False
-            )
+            future = self.client.submit(*task, pure=False, retries=0, workers=[worker], allow_other_workers=False)
         self._in_flight[future] = InFlightJob(prepared, worker, time.monotonic())
         future.add_done_callback(self._finished.put)
 
-    def _outcome(self, future: Future[Any], job: Job) -> Result | NoResult:
+    def _outcome(self, future: Future[Any], running: InFlightJob) -> Result | NoResult:
         self._check_cluster()
         try:
-            return check_result(future.result(timeout=60), job)
-        except KilledWorker:
-            return NoResult(WORKER_DIED)
-        except NoSandbox as error:  # The machine is at fault, not the submission.
-            raise ClusterError(f"{error} {RESUME_HINT}") from error
-        except Exception as error:
-            self._check_cluster()  # Losing the scheduler is not a failure of this job.
-            return NoResult.of(error)
+            result = future.result(timeout=2 * SCHEDULER_TIMEOUT)  # The worker can still vanish with the result.
+        except NoSandbox as error:
+            raise ClusterError(f"The worker at {running.worker} has no sandbox. {error} {RESUME_HINT}") from error
+        except Exception as error:  # A submission cannot make `execute` raise, so the worker is at fault.
+            self._check_cluster()
+            if future.status == "error" and not isinstance(error, KilledWorker):
+                return self._fault(running.worker, f"failed ({_summary(error)})")
+            return self._fault(running.worker, DISCONNECTED)
         finally:
             future.release()
+        self._suspects.discard(running.worker)
+        return check_result(result, running.prepared.job)
+
+    def _fault(self, worker: str, problem: str) -> NoResult:
+        self._suspects.add(worker)
+        return NoResult(f"the worker at {worker} {problem}", cluster_fault=True)
 
     def _overdue(self) -> Iterator[tuple[Prepared, NoResult]]:
         """Cancel and yield the jobs that are overdue or have lost their worker. Restart each overdue worker."""
@@ -145,12 +160,20 @@ class DaskWorkers:
             del self._in_flight[future]
             with self._scheduler_call():
                 future.cancel(force=True)
-            if late:
+            if running.worker in connected and self._call_worker(running.worker, os.getpid):
                 # The nanny takes minutes to restart a worker that is running a task, or fails to. So the worker is
                 # made to exit immediately, without replying, and the nanny then starts a new one.
-                with suppress(Exception):
-                    self.client.run(os._exit, 1, workers=[running.worker], on_error="ignore")
-            yield running.prepared, NoResult.overdue(self.time_limit) if late else NoResult(WORKER_DIED)
+                self._call_worker(running.worker, os._exit, 1)
+                yield running.prepared, NoResult.overdue(self.time_limit)
+            else:
+                yield running.prepared, self._fault(running.worker, DISCONNECTED)
+
+    def _call_worker(self, worker: str, function: Callable[..., object], *arguments: object) -> bool:
+        """Call a function in a worker's process, even if it is running a job, and return whether it replied."""
+        try:
+            return bool(self.client.run(function, *arguments, workers=[worker], callback_timeout=SCHEDULER_TIMEOUT))
+        except Exception:
+            return False
 
 
 @contextmanager
@@ -192,7 +215,7 @@ def _connect(scheduler: str) -> Iterator[Any]:
         yield client
     finally:
         with suppress(Exception):  # The scheduler may be gone, which must not hide the original error.
-            client.close()
+            client.close(timeout=CLOSE_TIMEOUT)
 
 
 def _needs_tls(scheduler: str) -> bool:

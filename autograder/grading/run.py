@@ -17,7 +17,8 @@ from autograder.grading.prepare import Prepared, Refused, prepare, submission_of
 from autograder.grading.record import Recorder
 from autograder.grading.sinks import Sink
 from autograder.grading.staleness import Stale, lab_change
-from autograder.grading.workers import NoResult, Workers
+from autograder.grading.versions import listed
+from autograder.grading.workers import RESUME_HINT, ClusterError, NoResult, Workers
 from autograder.jobs import Question, Result, without_verdicts
 from ds101.labs.cases import judge_by_cases
 from ds101.labs.specification import find_lab
@@ -29,6 +30,7 @@ QUESTIONS_PER_CORE = 1.5  # A question spends part of its time waiting for the p
 # The budget for one worker, including its sandboxes. Solutions were measured at 190 to 340 MiB and 28 to 44 threads.
 MEMORY_PER_WORKER = 512 << 20
 PROCESSES_PER_WORKER = 64
+CLUSTER_RETRIES = 3  # for a submission whose remote worker keeps failing
 FAILED_TWICE = "Grading failed twice: {}. This submission needs manual review."
 
 
@@ -40,6 +42,7 @@ class Tally:
     graded: int = 0
     refused: int = 0
     retries: dict[str, tuple[str, ...]] = field(default_factory=dict)  # questions by student; empty means all of them
+    unfinished: dict[str, str] = field(default_factory=dict)  # the cluster's last failure, by student
 
 
 @dataclass
@@ -67,6 +70,11 @@ class GradingBatch:
             raise_if_interrupted()
             self._retry_alone(student, names)
         raise_if_interrupted()
+        if unfinished := self.tally.unfinished:
+            raise ClusterError(
+                f"The cluster could not finish grading {listed(list(unfinished))}: {[*unfinished.values()][-1]}. "
+                f"Fix the workers, or grade without --scheduler. {RESUME_HINT}"
+            )
         return self.tally
 
     def _jobs(self, students: list[str]) -> Iterator[Prepared]:
@@ -134,13 +142,24 @@ class GradingBatch:
         if names and (same or self.regrade):
             questions = tuple(question for question in questions if question.grade_id in names)
         prepared = prepared.with_questions(questions, alone=True)
-        for _, outcome in self.workers().run(iter([prepared])):
-            if isinstance(outcome, NoResult):
-                outcome = _held_result(prepared, FAILED_TWICE.format(outcome.reason))
-            self.sink.save(prepared, outcome, alone=True)
+        outcome = self._run_alone(prepared)
+        if isinstance(outcome, NoResult):
+            if outcome.cluster_fault:  # Record nothing, so that the next run tries again.
+                self.tally.unfinished[student] = outcome.reason
+                return
+            outcome = _held_result(prepared, FAILED_TWICE.format(outcome.reason))
+        self.sink.save(prepared, outcome, alone=True)
         if not names:
             self.tally.graded += 1
         self.on_progress(self.tally)
+
+    def _run_alone(self, prepared: Prepared) -> Result | NoResult:
+        """Run one job, and repeat it a few times if the cluster fails."""
+        for _ in range(CLUSTER_RETRIES):
+            [(_job, outcome)] = self.workers().run(iter([prepared]))
+            if not (isinstance(outcome, NoResult) and outcome.cluster_fault):
+                break
+        return outcome
 
 
 def same_seeds(questions: tuple[Question, ...], before: RecordedSubmission | None) -> tuple[Question, ...]:
@@ -156,7 +175,9 @@ def worker_count(
     requested: int | None, jobs: int, machine: Capacity | None = None, questions: Sequence[Question] = ()
 ) -> int:
     """Return the number of workers to start: the requested number, or as many as the machine or container can run."""
-    io_bound = bool(questions) and all(find_lab(question.lab).judging is judge_by_cases for question in questions)
+    io_bound = bool(questions) and all(
+        not question.is_test and find_lab(question.lab).judging is judge_by_cases for question in questions
+    )
     per_core = IO_BOUND_WORKERS_PER_CORE if io_bound else WORKERS_PER_CORE
     return max(1, min(requested or _max_workers(machine or capacity(), per_core), jobs))
 

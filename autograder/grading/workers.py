@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 
+import ds101
 from autograder.jobs import Job, Limits, Result
 from ds101.errors import Ds101Error
 
@@ -25,14 +26,20 @@ Execute = Callable[[Job], Result]
 
 
 class ClusterError(Ds101Error, RuntimeError):
-    """A failure that leaves no usable workers."""
+    """A failure of the workers or the network that stops the run."""
 
 
 @dataclass(frozen=True)
 class NoResult:
-    """The outcome of a job that produced no result, with the reason."""
+    """The outcome of a job that produced no result, with the reason.
+
+    Attributes:
+        reason: What happened, as a clause.
+        cluster_fault: True if a remote machine or the network failed, which says nothing about the submission.
+    """
 
     reason: str
+    cluster_fault: bool = False
 
     @classmethod
     def of(cls, error: Exception) -> NoResult:
@@ -56,6 +63,13 @@ class Workers(Protocol):
 def total_time_limit(limits: Limits) -> float:
     """Return the total time limit for one submission, in seconds."""
     return limits.notebook + limits.judging + MARGIN
+
+
+def execute_with_version(version: str, execute: Execute, job: Job) -> Result:
+    """Run a job on a remote worker, unless that worker's checks may differ from those of the coordinator."""
+    if ds101.__version__ != version:
+        raise ClusterError(f"It has ds101 {ds101.__version__}, but this course uses {version}.")
+    return execute(job)
 
 
 def check_result(result: object, job: Job) -> Result | NoResult:

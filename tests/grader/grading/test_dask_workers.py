@@ -4,15 +4,19 @@ import socket
 import subprocess
 import sys
 import time
+from contextlib import contextmanager
 from types import SimpleNamespace
 
 import dask
 import psutil
 import pytest
+from grading_course import calls, make_course, recorded, run, submit
+from grading_fake import execute
 
+import ds101
 from autograder.grading import dask_workers
 from autograder.grading.worker_factory import open_workers
-from autograder.grading.workers import ClusterError
+from autograder.grading.workers import ClusterError, NoResult
 
 pytestmark = pytest.mark.grading
 
@@ -32,12 +36,38 @@ async def main():
 asyncio.run(main())
 """
 
+WORKER = """
+import asyncio, sys, ds101
+from distributed import Worker
+
+folder, scheduler, ds101.__version__ = sys.argv[1:]
+
+async def main():
+    local = {"host": "127.0.0.1", "dashboard_address": "127.0.0.1:0", "local_directory": folder}
+    async with Worker(scheduler, nthreads=1, **local) as worker:
+        print(worker.address, flush=True)
+        await asyncio.to_thread(sys.stdin.read)
+
+asyncio.run(main())
+"""
+
 
 @pytest.fixture
 def closed_port():
     with socket.socket() as reserved:
         reserved.bind(("127.0.0.1", 0))
         yield reserved.getsockname()[1]
+
+
+@contextmanager
+def extra_worker(cluster, tmp_path, version):
+    """Add a worker process that has this version of ds101."""
+    command = [sys.executable, "-c", WORKER, str(tmp_path), cluster.address, version]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield SimpleNamespace(address=process.stdout.readline().strip(), process=process)
+        finally:
+            process.kill()
 
 
 @pytest.fixture
@@ -86,6 +116,45 @@ def test_a_scheduler_that_fails_during_a_batch_stops_the_run(failure, jobs_befor
         workers.client._timeout = workers.client.rpc.timeout = 0.5  # how long Dask tries to reconnect
         with pytest.raises(ClusterError, match=r"^The connection to the Dask scheduler was lost.*$"):
             next(workers.run(jobs()))
+
+
+def test_a_worker_with_another_version_gets_only_one_job(cluster, tmp_path):
+    with (
+        extra_worker(cluster, tmp_path, "0.0.1") as outdated,
+        open_workers(abs, count=1, scheduler=cluster.address) as workers,
+    ):
+        outcomes = [outcome for _, outcome in workers.run(SimpleNamespace(job=job) for job in range(6))]
+    (fault,) = (outcome for outcome in outcomes if outcome.cluster_fault)
+    assert f"{outdated.address} failed (It has ds101 0.0.1, but this course uses" in fault.reason
+
+
+def test_a_frozen_worker_is_not_mistaken_for_a_slow_submission(cluster, tmp_path, monkeypatch):
+    with (
+        extra_worker(cluster, tmp_path, ds101.__version__) as frozen,
+        open_workers(time.sleep, count=1, scheduler=cluster.address, time_limit=0.1) as workers,
+    ):
+        psutil.Process(frozen.process.pid).suspend()
+        monkeypatch.setattr(workers, "_workers", lambda: {frozen.address})
+        monkeypatch.setattr(dask_workers, "SCHEDULER_TIMEOUT", 0.5)
+        [(_, outcome)] = workers.run(iter([SimpleNamespace(job=0)]))
+    assert outcome == NoResult(f"the worker at {frozen.address} died or became unreachable", cluster_fault=True)
+
+
+def test_a_submission_on_which_the_cluster_keeps_failing_is_left_for_the_next_run(tmp_path, monkeypatch):
+    def lose_ada(self, jobs):
+        for prepared in jobs:
+            result = execute(prepared.job)
+            yield prepared, NoResult("the worker died", cluster_fault=True) if prepared.student == "ada" else result
+
+    course = make_course(tmp_path / "course")
+    submit(course, "ada")
+    submit(course, "bob", do="overloaded")  # This one is retried after ada's.
+    with monkeypatch.context() as patches:
+        patches.setattr("grading_course.InProcessWorkers.run", lose_ada)
+        with pytest.raises(ClusterError, match="could not finish grading ada: the worker died"):
+            run(course)
+    assert (list(recorded(course)), calls(course, "ada")) == (["bob"], 4)
+    assert "1 graded now, 1 already graded" in run(course)[1]
 
 
 GRADER = """
