@@ -4,6 +4,7 @@
 - new_lab.py        `ds101 new-lab`, which fills in the files of lab_template/
 - slides/           `ds101 slides`, which builds lecture slides from the chapters
 - exam/             `ds101 exam`, which generates and solves exam questions
+- gradescope/       `ds101 gradescope`, and the grader that runs in Gradescope's container
 - jobs.py           the values that the grading phases exchange: jobs, results and grades
 - grading/          the prepare and record phases, and all reports; no student code runs here
 - execute.py        the execute phase, a pure function of a job; judge_process.py runs it in a subprocess

@@ -13,6 +13,7 @@ import typer
 from rich.console import Console
 
 from autograder.exam.command import exam
+from autograder.gradescope.command import gradescope
 from autograder.slides.command import slides
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ def register(app: typer.Typer) -> None:
         answers,
         export,
         release,
+        gradescope,
         doctor,
         exam,
         new_lab,

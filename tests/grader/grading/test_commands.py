@@ -88,6 +88,7 @@ def test_help_lists_the_instructors_commands_in_their_own_panel() -> None:
         "answers",
         "export",
         "release",
+        "gradescope",
         "doctor",
         "exam",
         "new-lab",

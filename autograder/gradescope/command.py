@@ -1,0 +1,45 @@
+"""The `ds101 gradescope` command."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from autograder.gradescope.settings import MAX_MINUTES, Visibility
+
+
+def gradescope(
+    lab: Annotated[str, typer.Argument(metavar="LAB", help="Name of the lab, such as lab01.")],
+    output: Annotated[
+        Path | None,
+        typer.Option("--output", "-o", help="Zip file to write.", show_default="dist/LAB-gradescope.zip"),
+    ] = None,
+    visibility: Annotated[
+        Visibility, typer.Option(help="When students can see their scores and counterexamples.")
+    ] = Visibility.AFTER_PUBLISHED,
+    timeout: Annotated[
+        int,
+        typer.Option(
+            min=5, max=MAX_MINUTES, metavar="MINUTES", help="The autograder timeout that you set on Gradescope."
+        ),
+    ] = MAX_MINUTES,
+    package: Annotated[
+        list[str] | None,
+        typer.Option(metavar="NAME", help="Also install this Python package, such as pandas. Can be repeated."),
+    ] = None,
+) -> None:
+    """Build a Gradescope autograder for a lab.
+
+    The archive contains the lab's grading seeds and hidden tests, so do not share it with students.
+    """
+    from autograder.gradescope.archive import archive_files, instructions, write_archive
+    from autograder.grading.course import open_course
+    from autograder.grading.source import open_source
+
+    course = open_course()
+    with open_source(course, course.lab(lab)) as source:
+        path = output or course.root / "dist" / f"{source.lab}-gradescope.zip"
+        write_archive(path, archive_files(source, timeout, visibility, package or ()))
+        typer.echo(f"Wrote {path}. Do not share it with students.\n{instructions(source, timeout)}")
