@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from hashlib import sha256
 from io import BytesIO
 from xml.etree.ElementTree import Element
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
@@ -18,7 +17,7 @@ RESPONSE = "response1"
 def canvas_package(exam: Exam) -> bytes:
     """Return a zip file for Canvas's QTI import."""
     # Canvas matches imported items by identifier throughout a course, so different exams need different identifiers.
-    identifier = "ds101_" + sha256(f"{exam.title}\n{exam.seed}".encode()).hexdigest()[:16]
+    identifier = f"ds101_{exam.code}"
     root = Element("questestinterop", xmlns="http://www.imsglobal.org/xsd/ims_qtiasiv1p2")
     assessment = add(root, "assessment", ident=identifier, title=exam.title)
     _add_metadata(assessment, cc_maxattempts="1")

@@ -34,7 +34,7 @@ class Shape:
 
 @dataclass
 class Figure:
-    """A diagram. Its description is the alternative text, and contains all that is needed to answer the question."""
+    """A diagram. Its description is the alternative text, which must suffice to answer the question."""
 
     width: int
     height: int

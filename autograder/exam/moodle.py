@@ -18,8 +18,8 @@ from autograder.exam.variants import Exam
 def moodle_xml(exam: Exam) -> bytes:
     """Return a file for Moodle's question bank."""
     quiz = Element("quiz")
-    # A slash separates categories, and a doubled slash stands for itself.
-    category = exam.title.strip("/ ").replace("/", "//") or "Exam"
+    # Moodle merges categories that have the same name. A slash separates categories unless it is doubled.
+    category = f"{exam.title} ({exam.code})".lstrip("/ ").replace("/", "//")
     for title, questions in exam.pools():
         add(add(quiz, "question", type="category"), "category/text", f"$course$/top/{category}/{title}")
         for number, question in enumerate(questions, start=1):

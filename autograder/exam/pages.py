@@ -30,9 +30,11 @@ def question_html(question: Question, picture: str) -> str:
     )
 
 
-def worked_html(question: Question) -> str:
-    """Return the answer and the steps that lead to it."""
-    answer = question.answer if isinstance(question.answer, str) else question.short_answer
+def worked_html(question: Question, *, lettered: bool = False) -> str:
+    """Return the answer and the steps that lead to it. `lettered` adds the letter of the correct option."""
+    answer = question.short_answer
+    if question.choices:
+        answer = f"({answer}) {question.answer}" if lettered else str(question.answer)
     steps = "".join(f"<li>{escape(step)}</li>" for step in question.worked)
     return f"<p><strong>Answer: {escape(answer)}</strong></p><ul>{steps}</ul>"
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
+from hashlib import sha256
 from pathlib import Path
 from unicodedata import normalize
 
@@ -36,6 +37,11 @@ class Exam:
     seed: str
     types: Sequence[QuestionType]
     variants: dict[Student, list[Question]]
+
+    @property
+    def code(self) -> str:
+        """A short code that keeps this exam apart from others in an LMS, without revealing the seed."""
+        return sha256(f"{self.title}\n{self.seed}".encode()).hexdigest()[:8]
 
     def pools(self) -> list[tuple[str, list[Question]]]:
         """Return a numbered title and the distinct variants for each type, from which an LMS draws at random."""

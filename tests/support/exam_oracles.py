@@ -209,7 +209,12 @@ def raft_election(shown):
 
 
 def hash_ring(shown):
-    before = {int(text.split()[2]): text.split()[0] for text, _ in shown.labels() if " at " in text}
+    servers = {place: text for text, place in shown.labels() if re.fullmatch(r"n\d", text)}
+    before = {
+        int(text): servers[min(servers, key=lambda other: dist(other, place))]
+        for text, place in shown.labels()
+        if text.isdigit()
+    }
     after = before | dict.fromkeys(map(int, re.findall(r"\d+", shown.find(r"virtual nodes at (.*?)\."))), "new")
 
     def owner(ring, position):

@@ -19,7 +19,7 @@ def availability(dice: Dice) -> Question:
     while True:
         shards = {name: (dice.between(1, 3), dice.between(60, 95)) for name in "ABC"}
         chances = [1 - Fraction(100 - percent, 100) ** replicas for replicas, percent in shards.values()]
-        total = 100 * prod(chances)
+        total = Fraction(100 * prod(chances))
         # Keep away from x.5, so that rounding the intermediate results to three places gives the same answer.
         if 5 <= sum(replicas for replicas, _ in shards.values()) <= 7 and abs(total - round(total)) < Fraction(3, 10):
             break
@@ -57,13 +57,13 @@ class Moved(Message):
 class Bank(Node):
     """A bank that stores the transfers that it has executed."""
 
+    def start(self) -> None:
+        self.executed: dict[str, int] = self.storage.get("executed", {})
+
     @on(Move)
     def move(self, move: Move, phone: str) -> None:
         self.storage["executed"] = self.executed = {**self.executed, move.id: move.euros}
         self.send(phone, Moved())
-
-    def start(self) -> None:
-        self.executed: dict[str, int] = self.storage.get("executed", {})
 
 
 def _executed(transfers: Sequence[Transfer], deduplicates: bool, lost: type[Message]) -> list[int]:

@@ -148,7 +148,7 @@ def possible_reads(dice: Dice) -> Question:
     *choices, answer = ("only " * (len(gates) == 1) + listed(gates, "or") for gates in (*options, possible))
     return Question(
         f"{SETTING} The system is linearizable.",
-        f"What can operation {read.number} have returned? Choose the option that lists all possible results.",
+        f"What can operation {read.number} have returned? Choose the option that lists exactly the possible results.",
         answer,
         [
             f"{gate} is {'possible' if gate in possible else 'impossible'}. {_explain(cases[gate], real_time=True)[1]}"

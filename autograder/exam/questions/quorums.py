@@ -24,7 +24,8 @@ def read_write_quorums(dice: Dice) -> Question:
                 f"uses the last {r}."
             )
     return Question(
-        "Each of three stores keeps a value on N replicas. A write waits for any W of them, and a read for any R.",
+        "Each of three stores keeps a value on N replicas. Any W of the replicas form a write quorum, and any R of "
+        "them form a read quorum.",
         "In which of the stores does every read quorum intersect every write quorum?",
         subset(intersecting),
         worked,

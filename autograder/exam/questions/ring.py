@@ -20,21 +20,20 @@ def _position(hashed: int) -> int:
     return hashed * SIZE // HASH_RANGE
 
 
-def _place(position: float, radius: float, stretch: float = 1) -> Point:
-    return 170 + stretch * radius * sin(tau * position / SIZE), 115 - radius * cos(tau * position / SIZE)
+def _place(position: float, radius: float) -> Point:
+    return 120 + radius * sin(tau * position / SIZE), 115 - radius * cos(tau * position / SIZE)
 
 
 def _figure(points: list[tuple[int, str]]) -> Figure:
     labels = [f"{server} at {position}" for position, server in points]
-    figure = Figure(340, 230, f"A hash ring with {listed(labels)}.")
-    figure.circle((170, 115), 88)
-    figure.line(_place(0, 80), _place(0, 88))
-    figure.text(_place(0, 70), "0")
-    figure.text((170, 108), "clockwise")
-    figure.arrow((145, 122), (195, 122))
-    for (position, _), label in zip(points, labels, strict=True):
+    figure = Figure(240, 230, f"A hash ring with {listed(labels)}.")
+    figure.circle((120, 115), 88)
+    figure.text((120, 107), "Positions")
+    figure.text((120, 123), "run clockwise")
+    for position, server in points:
         figure.circle(_place(position, 88), 4, "black")
-        figure.text(_place(position, 104, stretch=1.22), label)
+        figure.text(_place(position, 104), server)
+        figure.text(_place(position, 72), str(position))
     return figure
 
 

@@ -172,7 +172,7 @@ def test_moodle_has_a_category_per_type_with_the_right_answers_and_images(export
         images += sum(Image.open(BytesIO(data)).getextrema() == (0, 255) for data in files.values())
     assert answers == correct_answers(exported)
     assert images == read("exams.html", exported).count("<svg")
-    assert categories[0] == "$course$/top/A//B <&>/01 Availability"
+    assert re.fullmatch(r"\$course\$/top/A//B <&> \(\w{8}\)/01 Availability", categories[0])
     assert len(set(categories)) == len(TYPES)
 
 

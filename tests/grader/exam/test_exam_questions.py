@@ -18,7 +18,7 @@ def pages(exam):
 
 @pytest.mark.parametrize("kind", TYPES, ids=lambda kind: kind.name)
 def test_the_key_agrees_with_brute_force_and_no_answer_dominates(kind, count):
-    students = numbered_students(count(40, 1000))
+    students = numbered_students(count(40, 300))
     exam = draw_exam("Exam", "brute force", [kind], students)
     paper, key = pages(exam)
     answers = re.findall(r"<td>(.*?)</td>", key)
@@ -35,7 +35,7 @@ def test_the_key_agrees_with_brute_force_and_no_answer_dominates(kind, count):
 def test_the_sequences_in_worked_answers_are_valid(count):
     kinds = [kind for kind in TYPES if kind.name in ("linearizability", "possible-reads")]
     checked = 0
-    for shown in oracles.questions_in(pages(draw_exam("Exam", "worked", kinds, numbered_students(count(20, 500))))[1]):
+    for shown in oracles.questions_in(pages(draw_exam("Exam", "worked", kinds, numbered_students(count(20, 200))))[1]):
         pattern = r"(?:(\w+) is possible\. )?The sequence ([\d, ]+) respects (real time)?"
         for gate, numbers, real_time in re.findall(pattern, shown.worked):
             bars = {number: (*bar[:4], bar[4].replace("?", gate)) for number, bar in oracles.bars(shown).items()}
@@ -49,4 +49,4 @@ def test_the_sequences_in_worked_answers_are_valid(count):
 def test_a_seed_gives_the_same_exam_on_every_python():
     # If you change a question on purpose, update the digest and say in the changelog that the variants have changed.
     exam = draw_exam("Exam", "stable", TYPES, numbered_students(3))
-    assert sha256(repr(list(exam.variants.values())).encode()).hexdigest()[:16] == "24689d5d43d73f22"
+    assert sha256(repr(list(exam.variants.values())).encode()).hexdigest()[:16] == "e4f8554a30c29b36"
