@@ -206,21 +206,22 @@ def test_a_test_can_be_added_to_a_lab_with_checks(tmp_path):
     assert [actual["ada", name] for name in ("empty", "check-encode", "check-decoder")] == [1.5, 4, 0]
 
 
-def test_a_timeout_scores_zero_and_unknown_results_are_held(tmp_path):
-    tests = {
-        "excess": "3",
-        "flood": "print('x' * 2_000_000)",
-        "loop": "import time\ntry: time.sleep(3600)\nexcept KeyboardInterrupt: pass",
-        "crash": "import os\nos._exit(1)",
-        "unreached": "pass",
-    }
-    with open_source(make_assignment(tmp_path, tests), NAME) as source:
+def grades_of(root, tests, limits):
+    with open_source(make_assignment(root, tests), NAME) as source:
         notebook = nbformat.writes(source.released).encode()
-        job = Job("ada", NAME, notebook, (), source.questions, Limits(cell=3), tests=tuple(source.tests.values()))
-    grades = {each.grade_id: each for each in execute(job).grades}
-    assert (grades["loop"].points, grades["loop"].reason) == (0, "The test timed out after 3 s.")
-    assert [grades[name].points for name in ("excess", "crash", "unreached")] == [None] * 3
-    assert not grades["flood"].points
+        job = Job("ada", NAME, notebook, (), source.questions, limits, tests=tuple(source.tests.values()))
+    return execute(job).grades
+
+
+def test_a_timeout_scores_zero_even_if_the_interrupt_is_caught(tmp_path):
+    loop = "import time\ntry: time.sleep(3600)\nexcept KeyboardInterrupt: pass"
+    (result,) = grades_of(tmp_path, {"loop": loop}, Limits(cell=2))
+    assert (result.points, result.reason) == (0, "The test timed out after 2 s.")
+
+
+def test_unknown_results_are_held_for_review(tmp_path):
+    tests = {"excess": "3", "flood": "print('x' * 2_000_000)", "crash": "import os\nos._exit(1)", "unreached": "pass"}
+    assert [result.points for result in grades_of(tmp_path, tests, Limits())] == [None] * 4
 
 
 def test_several_graded_notebooks_are_refused(tmp_path):
