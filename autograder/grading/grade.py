@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
+from functools import cache
 
 from nbgrader.api import Student
 from rich.console import Console
@@ -15,6 +16,9 @@ from sqlalchemy import select
 from autograder.grading.course import Course, CourseError
 from autograder.grading.deadlines import read_deadlines
 from autograder.grading.gradebook import Gradebook, RecordedSubmission, open_gradebook
+from autograder.grading.group_grades import share_grades
+from autograder.grading.group_workers import GroupWorkers
+from autograder.grading.groups import read_partners, with_partners
 from autograder.grading.interrupts import interruptible, recording_interrupts
 from autograder.grading.locking import lock_course
 from autograder.grading.nbgrader_scores import submissions_of
@@ -79,6 +83,7 @@ def grade(
         tally = _run(stack, course, recorder, sink, options, students, execute)
         if isinstance(sink, StagedResults):
             _write(sink, book, lab, options, out, ask)
+        _print(out, share_grades(course, lab))
         graded = book.graded(lab)
         if not regrade:
             _show_regraded(source, before, graded, out)
@@ -158,8 +163,10 @@ def _run(
         )
         already, regrade = recorder.book.graded(recorder.source.lab), isinstance(sink, StagedResults)
         parallel_questions = 1 if options.scheduler else parallel_question_count(len(students))
+        partners = read_partners(course, recorder.source.lab)
+        workers = cache(lambda: GroupWorkers(start(), partners))
         batch = GradingBatch(
-            recorder, sink, already, start, regrade, on_progress, options.questions, parallel_questions
+            recorder, sink, already, workers, regrade, on_progress, options.questions, parallel_questions
         )
         try:
             return batch.grade(students)
@@ -200,7 +207,8 @@ def _choose_students(course: Course, lab: str, students: tuple[str, ...]) -> lis
         )
     if missing := sorted(set(students) - set(submitters)):
         raise CourseError(f"{missing[0]} has not submitted {lab}.")
-    return [student for student in submitters if not students or student in students]
+    chosen = with_partners(students, read_partners(course, lab))
+    return [student for student in submitters if not students or student in chosen]
 
 
 def _invalid_folders(course: Course, lab: str, options: Options) -> list[str]:
