@@ -27,7 +27,7 @@ class _PackageWithNamesakes(ModuleType):
         super().__setattr__(name, value)
 
 
-copyreg.pickle(_PackageWithNamesakes, lambda package: (import_module, (package.__name__,)))  # type: ignore[arg-type]
+copyreg.pickle(_PackageWithNamesakes, lambda package: (import_module, (package.__name__,)))  # type: ignore[arg-type, return-value]
 
 
 def lazy_imports(package: str, modules: Mapping[str, str]) -> tuple[Callable[[str], Any], Callable[[], list[str]]]:
