@@ -6,7 +6,7 @@ let current = 0;
 let notesWindow;
 
 // Players are enlarged with a transform, so their canvases need more pixels than their layout size suggests.
-window.devicePixelRatio = 3;
+window.devicePixelRatio = Math.max(2, devicePixelRatio * 1.5);
 
 // Fonts differ between computers, so the final text sizes are chosen here. They never fall below these minimums.
 function fit(slide) {

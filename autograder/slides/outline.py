@@ -121,15 +121,14 @@ class _Deck:
         follows_figure = self.slides[-1].kind == "figure" and self.previous.kind in ("cell", "image")
         if follows_figure:
             self.slides[-1].notes += _notes(block)
+        has_room = follows_figure and not re.search('"(lead|verdict|hint)"', self.slides[-1].body)
         if self.in_exercise and self.slides[-1].kind == "exercise":
             self.deferred += [parts] if prose.terms(parts) else []
         elif prose.terms(parts) and not self.in_exercise:
             self.define(parts, following)
         elif following.kind == "details" and following.text == "Answer" and parts == [block.text]:
             self.questions = parts
-        elif (
-            follows_figure and following.kind != "cell" and not re.search('"(lead|verdict|hint)"', self.slides[-1].body)
-        ):
+        elif has_room and (following.kind != "cell" or (parts and parts[-1].endswith("?*"))):
             self.slides[-1].body += prose.paragraph(prose.leading(parts, CAPTION), "caption")
         elif parts:
             self.unused.append(parts)
@@ -197,7 +196,8 @@ class _Deck:
         """Put an explanation next to the figure or code that it describes if there is room, or else on a new slide."""
         last = self.slides[-1]
         is_bare = not last.answer and "<p" not in last.body.replace("<pre", "")
-        room = 1.3 * CAPTION if 'class="tall"' in last.body else 1.8 * CAPTION
+        is_large = re.search(r"--height:([5-9]\d\d|\d{4})px", last.body)
+        room = 1.2 * CAPTION if is_large else 1.8 * CAPTION
         if last.kind in ("code", "figure") and is_bare and last.body.count("\n") < 9 and prose.length(parts) < room:
             last.answer = prose.paragraph(parts, "")
             last.notes, self.notes = last.notes + self.notes, ""
@@ -233,6 +233,10 @@ class _Deck:
             self.reveal(self.prediction, outputs.result)
         if ").live(" in block.text:
             outputs.figures = [animation(record(self.cells, self.folder))]
+        if listings and not outputs.result and not outputs.figures and outputs.text.count("\n") == 0:
+            last = self.slides[-1]
+            if last.kind == "code" and outputs.text.endswith("</pre>") and last.body.count("\n") < 10:
+                last.answer, outputs.text = outputs.text, ""  # A single line of output fits under its code.
         for figure in outputs.figures or ([""] if outputs.text else []):
             is_crowded = "animation" in figure[:30] or "verdict" in outputs.text
             asks = self.unused and "?" in self.unused[-1][-1]  # The figure would give the answer away.

@@ -16,7 +16,8 @@ CITATION = re.compile(r"\s\((?:\[[^\]]+\]\(#source-[^)]*\)[^()\[]*)+\)")
 SENTENCE_END = re.compile(r"""[.?!][*")]*(?=\s+[A-Z*`("])""")
 # A slide has no kernel and no cells, so sentences that refer to them stay in the speaker notes.
 NOTEBOOK_ONLY = re.compile(
-    r"▶|\b(cells?|slider|read on|substitute|try other|run the (simulation|check)|the check (simulates|adds|crashes)"
+    r"▶|^watch |\b(cells?|slider|read on|substitute|try other|run the (simulation|check)"
+    r"|the check (simulates|adds|crashes)"
     r"|replace `Ada`|from the menu|you can experiment|you (just )?(did|wrote|crashed)|you have just|your job"
     r"|whatever you do|the picture below repeats|if you set|the last line checks)\b",
     re.I,

@@ -41,30 +41,29 @@ def decks(tmp_path_factory):
     folder = tmp_path_factory.mktemp("slides")
     process = run_slides("--output", folder)
     assert process.returncode == 0, process.stderr
-    return {notebook.name[:2]: (folder / f"{notebook.stem}.html").read_text("utf-8") for notebook in NOTEBOOKS}
+    return {notebook.name[:2]: folder / f"{notebook.stem}.html" for notebook in NOTEBOOKS}
 
 
-def open_deck(offline_page, deck):
-    page = offline_page(deck, viewport=WINDOW)
+def open_deck(page, deck):
+    page.goto(deck.as_uri())
     page.wait_for_function(
         "[...document.querySelectorAll('.ds101-player')].every(p => p.view?.canvas.height && p.style.cssText)"
     )
     page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
-    return page
 
 
 @pytest.mark.browser
 def test_every_deck_fits_and_can_be_presented_offline(decks, offline_page):
     # This is a single test so that parallel workers do not each build all the decks.
+    page = offline_page("", viewport=WINDOW)
     for notebook in NOTEBOOKS:
         deck = decks[notebook.name[:2]]
-        check_content(notebook, deck)
-        page = open_deck(offline_page, deck)
+        check_content(notebook, deck.read_text("utf-8"))
+        open_deck(page, deck)
         assert page.evaluate(OVERFLOWING) == [], notebook.name
         steps = page.evaluate("slides.map(playerOf).filter(Boolean).map(view => view.run.steps.length)")
         assert min(steps) > 1, f"{notebook.name} has an empty animation"
-        page.context.close()
-    page = open_deck(offline_page, decks["00"])
+    open_deck(page, decks["00"])
     check_animation_and_keys(page)
     check_answer_and_notes(page)
     assert len(re.findall(rb"/Type /Page\b", page.pdf(prefer_css_page_size=True))) == page.evaluate("slides.length")
