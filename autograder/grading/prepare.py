@@ -112,7 +112,7 @@ def submission_of(source: Source, student: str) -> Submitted:
     """Read a student's submission, and choose the notebook to grade."""
     course = source.course
     ignore = list(course.directory.ignore)
-    submitted = read_submission(course.folder("submitted"), student, source.lab, ignore, course.labs())
+    submitted = read_submission(course.folder("submitted"), student, source.lab, ignore, source.labs)
     choose_notebook(submitted, source)
     if submitted.timestamp and parse_timestamp(submitted.timestamp) is None:
         submitted.notes.append(INVALID_TIMESTAMP_NOTE)

@@ -52,10 +52,8 @@ class Source:
     released: NotebookNode
     files: dict[str, bytes]  # the lab's other files, which replace submitted files of the same name
     db_url: str  # the temporary gradebook, which contains only this lab
-
-    @cached_property
-    def notebook_name(self) -> str:
-        return self.course.notebook_name(self.lab)
+    notebook_name: str  # without .ipynb
+    labs: tuple[str, ...]  # the names of all labs in the course
 
     @cached_property
     def questions(self) -> tuple[Question, ...]:
@@ -177,14 +175,15 @@ def open_source(course: Course, lab: str) -> Iterator[Source]:
         )
     with temporary() as scratch, quiet():
         db_url = f"sqlite:///{scratch / 'source.db'}"
-        notebook = _read(folder / f"{course.notebook_name(lab)}.ipynb")
+        name, labs = course.notebook_name(lab), tuple(course.labs())
+        notebook = _read(folder / f"{name}.ipynb")
         if (language := notebook.metadata.get("kernelspec", {}).get("language", "python")).lower() != "python":
             raise CourseError(f"{lab} is written in {language}, but ds101 can only grade Python notebooks.")
         files = {
             path.relative_to(folder).as_posix(): path.read_bytes()
             for path in map(Path, find_all_files(str(folder), [*course.directory.ignore, "*.ipynb"]))
         }
-        unreleased = Source(course, lab, notebook, notebook, files, db_url)
+        unreleased = Source(course, lab, notebook, notebook, files, db_url, name, labs)
         try:
             _make_tables(db_url)
             with Gradebook(db_url, course.course_id) as book:
@@ -195,7 +194,7 @@ def open_source(course: Course, lab: str) -> Iterator[Source]:
             raise CourseError(f"nbgrader cannot generate {lab} from its source: {reason}") from error
         for cell in filter(is_autograded, released.cells):
             cell.metadata.nbgrader.locked = True  # nbgrader treats these cells as locked, whatever this field says.
-        source = Source(course, lab, notebook, released, files, db_url)
+        source = Source(course, lab, notebook, released, files, db_url, name, labs)
         _check_points(source)
         yield source
 
