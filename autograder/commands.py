@@ -91,9 +91,7 @@ def collect(
     lab: Lab,
     archive: Annotated[
         Path | None,
-        typer.Argument(
-            help="Download from an LMS or Gradescope, or an archive or folder with one folder per student."
-        ),
+        typer.Argument(help="Download from an LMS or Gradescope, or an archive or folder with one folder per student."),
     ] = None,
     match: Annotated[
         list[str] | None,

@@ -92,8 +92,8 @@ def _counted(test: CellTest, outputs: Sequence[NotebookNode]) -> Iterator[Notebo
 
 def _transcript(test: CellTest, outputs: Sequence[NotebookNode]) -> str:
     """Return a cell's printed text and traceback, without the lines of its hidden tests."""
-    texts = (output.get("text") or "\n".join(output.get("traceback", [])) for output in outputs)
-    lines = COLOR.sub("", "\n".join(text.rstrip("\n") for text in texts if text)).splitlines()
+    strings = (output.get("text") or "\n".join(output.get("traceback", [])) for output in outputs)
+    lines = COLOR.sub("", "\n".join(text.rstrip("\n") for text in strings if text)).splitlines()
     shown = strip_control("\n".join(_redact(line, test.hidden_lines) for line in lines)).strip("\n")
     return shown if len(shown) <= MAX_SHOWN else f"{shown[: MAX_SHOWN // 2]}\n…\n{shown[-MAX_SHOWN // 2 :]}"
 

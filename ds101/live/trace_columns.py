@@ -145,8 +145,8 @@ def _microseconds(event: Event) -> int:
 
 def values_of(body: Mapping[str, Any], fields: Sequence[str]) -> dict[str, str]:
     """Return the new values of the given fields in a `change` event, as short strings."""
-    texts = {name: ENUM_MEMBER.sub(r"\1", plain(_latest(body[name]))) for name in fields if name in body}
-    return {name: truncate(text.strip("'"), MAX_TEXT_LENGTH) for name, text in texts.items()}
+    formatted = {name: ENUM_MEMBER.sub(r"\1", plain(_latest(body[name]))) for name in fields if name in body}
+    return {name: truncate(text.strip("'"), MAX_TEXT_LENGTH) for name, text in formatted.items()}
 
 
 def roles_of(event: Event, fields: Sequence[str]) -> dict[str, str]:

@@ -5,7 +5,7 @@
 
 export class Draft {
   #prefix;
-  #texts = new Map(); // The text of each changed cell, as this tab knows it.
+  #contents = new Map(); // The text of each changed cell, as this tab knows it.
   #stored = new Map(); // What this tab last read from storage or wrote to it.
   #available = true;
 
@@ -14,7 +14,7 @@ export class Draft {
     this.#prefix = `ds101-lab/${lab}/`;
     try {
       this.#stored = this.#read();
-      this.#texts = new Map(this.#stored);
+      this.#contents = new Map(this.#stored);
       localStorage.setItem("ds101-lab-test", "test");
       localStorage.removeItem("ds101-lab-test");
     } catch {
@@ -25,12 +25,12 @@ export class Draft {
   }
 
   get entries() {
-    return new Map(this.#texts);
+    return new Map(this.#contents);
   }
 
   // True if closing the page would lose work.
   get unsaved() {
-    return [...this.#texts.keys()].some((key) => !this.#isSaved(key));
+    return [...this.#contents.keys()].some((key) => !this.#isSaved(key));
   }
 
   get working() {
@@ -39,10 +39,10 @@ export class Draft {
 
   // Saves the text of a cell, or forgets it if `text` is null. Earlier changes that could not be saved are tried again.
   set(key, text) {
-    if (text === null) this.#texts.delete(key);
-    else this.#texts.set(key, text);
+    if (text === null) this.#contents.delete(key);
+    else this.#contents.set(key, text);
     try {
-      for (const name of new Set([key, ...this.#stored.keys(), ...this.#texts.keys()])) {
+      for (const name of new Set([key, ...this.#stored.keys(), ...this.#contents.keys()])) {
         if (!this.#isSaved(name)) this.#write(name);
       }
       this.#available = true;
@@ -52,13 +52,13 @@ export class Draft {
   }
 
   clear() {
-    const keys = [...this.#texts.keys()];
-    this.#texts.clear();
+    const keys = [...this.#contents.keys()];
+    this.#contents.clear();
     for (const key of keys) this.set(key, null);
   }
 
   #isSaved(key) {
-    return this.#texts.get(key) === this.#stored.get(key);
+    return this.#contents.get(key) === this.#stored.get(key);
   }
 
   #read() {
@@ -67,14 +67,14 @@ export class Draft {
   }
 
   #write(key) {
-    const text = this.#texts.get(key);
+    const text = this.#contents.get(key);
     const found = localStorage.getItem(this.#prefix + key);
     if (found !== null && found !== this.#stored.get(key) && found !== text) {
       // Another tab wrote a version that this one has not seen. Keep it under a key of its own.
-      const spare = `${key}, from another tab at ${new Date().toISOString()}`;
-      localStorage.setItem(this.#prefix + spare, found);
-      this.#texts.set(spare, found);
-      this.#stored.set(spare, found);
+      const backupKey = `${key}, from another tab at ${new Date().toISOString()}`;
+      localStorage.setItem(this.#prefix + backupKey, found);
+      this.#contents.set(backupKey, found);
+      this.#stored.set(backupKey, found);
     }
     if (text === undefined) {
       localStorage.removeItem(this.#prefix + key);
@@ -95,12 +95,12 @@ export class Draft {
     if (event.key === null) {
       // All storage was cleared, which is not a request to reset the lab. The text on the page is now the only copy.
       this.#stored.clear();
-      for (const [key, text] of this.#texts) onChange(key, text);
+      for (const [key, text] of this.#contents) onChange(key, text);
       return;
     }
     for (const key of new Set([...found.keys(), ...this.#stored.keys()])) {
       if (!this.#isSaved(key) || found.get(key) === this.#stored.get(key)) continue;
-      for (const map of [this.#texts, this.#stored]) {
+      for (const map of [this.#contents, this.#stored]) {
         if (found.has(key)) map.set(key, found.get(key));
         else map.delete(key);
       }
