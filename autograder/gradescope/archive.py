@@ -8,7 +8,6 @@ import sys
 import tomllib
 import zipfile
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +19,7 @@ from autograder.gradescope.results import STOPPED, encode, unfinished
 from autograder.gradescope.settings import SETTINGS, Settings, Visibility
 from autograder.grading.course import CourseError
 from autograder.grading.edits import name_of
+from autograder.grading.folders import replacing
 from autograder.grading.questions import is_autograded
 from autograder.grading.release import bundle
 from autograder.grading.source import Source
@@ -98,12 +98,12 @@ def write_archive(path: Path, files: Mapping[str, bytes]) -> None:
     """Write a zip file that only its owner can read, replacing an earlier one only when the new one is complete.
 
     Raises:
-        CourseError: The path does not end in .zip, or it cannot be written.
+        CourseError: The path does not end in .zip.
+        FolderError: The file cannot be written.
     """
     if path.suffix.lower() != ".zip":
         raise CourseError(f"The output must be a file that ends in .zip, but it is {path}.")
-    temporary = path.with_name(f".{path.name}.part")
-    try:
+    with replacing(path) as temporary:
         path.parent.mkdir(parents=True, exist_ok=True)
         temporary.touch(0o600)
         with zipfile.ZipFile(temporary, "w") as archive:
@@ -111,12 +111,6 @@ def write_archive(path: Path, files: Mapping[str, bytes]) -> None:
                 entry = zipfile.ZipInfo(name)
                 entry.external_attr = (0o100755 if content.startswith(b"#!") else 0o100644) << 16
                 archive.writestr(entry, content, zipfile.ZIP_DEFLATED)
-        temporary.replace(path)
-    except OSError as error:
-        raise CourseError(f"Cannot write {path} ({error.strerror}).") from error
-    finally:
-        with suppress(OSError):
-            temporary.unlink()
 
 
 def instructions(source: Source, minutes: int) -> str:

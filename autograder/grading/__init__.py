@@ -17,7 +17,7 @@
 - worker_factory.py       chooses between the two kinds of workers
 - gradebook.py            nbgrader's gradebook, and the tables that ds101 adds to it
 - record.py               saves each result in one transaction
-- folders.py              writes the files in autograded/ atomically
+- folders.py              writes files atomically, such as those in autograded/
 - preprocessor.py         records the same grades when `nbgrader autograde` is used
 - run.py                  grades a batch of submissions
 - grade.py                `ds101 grade`

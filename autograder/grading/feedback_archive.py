@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile
 
@@ -15,7 +14,7 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.export import UNGRADED, current_grades
 from autograder.grading.feedback import write_pages
 from autograder.grading.feedback_names import RECIPIENTS, Recipients
-from autograder.grading.folders import FolderError
+from autograder.grading.folders import replacing
 from autograder.grading.gradebook import RecordedSubmission, open_gradebook
 from autograder.grading.identity import open_directory
 from autograder.grading.lms_tables import LabGrade
@@ -150,14 +149,6 @@ def _deliverable(
 
 
 def _write_zip(path: Path, pages: Mapping[str, Path]) -> None:
-    temporary = path.with_name(f".{path.name}.part")
-    try:
-        with ZipFile(temporary, "w", ZIP_DEFLATED) as archive:
-            for name, page in sorted(pages.items()):
-                archive.write(page, name)
-        temporary.replace(path)
-    except OSError as error:
-        raise FolderError(f"Cannot write {path} ({error.strerror}). Choose another file with --output.") from error
-    finally:
-        with suppress(OSError):
-            temporary.unlink()
+    with replacing(path) as temporary, ZipFile(temporary, "w", ZIP_DEFLATED) as archive:
+        for name, page in sorted(pages.items()):
+            archive.write(page, name)

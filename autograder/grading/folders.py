@@ -1,12 +1,12 @@
-"""Write the files in autograded/<student>/<lab> atomically, so that each is either the old or the new version."""
+"""Write files atomically, so that each is either the old or the new version."""
 
 from __future__ import annotations
 
 import mimetypes
 import os
 import shutil
-from collections.abc import Container
-from contextlib import suppress
+from collections.abc import Container, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from ds101.errors import Ds101Error
@@ -36,6 +36,24 @@ def write_folder(folder: Path, files: dict[str, bytes], permissions: int) -> Non
             f"Cannot write {error.filename or folder} ({error.strerror}). Free up disk space or check the permissions. "
             "The grades recorded so far are safe. Run the same command again to resume."
         ) from error
+
+
+@contextmanager
+def replacing(path: Path) -> Iterator[Path]:
+    """Yield a temporary path to write to, which replaces `path` if the block succeeds.
+
+    Raises:
+        FolderError: The file cannot be written.
+    """
+    temporary = path.with_name(f".{path.name}.part")
+    try:
+        yield temporary
+        temporary.replace(path)
+    except OSError as error:
+        raise FolderError(f"Cannot write {path} ({error.strerror}). Choose another file with --output.") from error
+    finally:
+        with suppress(OSError):
+            temporary.unlink()
 
 
 def neutralize_markup(folder: Path, lab_files: Container[str]) -> None:

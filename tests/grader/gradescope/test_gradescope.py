@@ -24,6 +24,7 @@ from autograder.gradescope.command import gradescope
 from autograder.gradescope.results import MAX_OUTPUT, encode, graded
 from autograder.gradescope.settings import Visibility
 from autograder.grading.course import CourseError
+from autograder.grading.folders import FolderError
 from autograder.grading.prepare import prepare
 from autograder.grading.release import leaks
 from autograder.grading.source import Source, open_source
@@ -122,7 +123,7 @@ def test_invalid_options_are_refused(source: Source, tmp_path: Path) -> None:
     with pytest.raises(CourseError, match=r"ends in \.zip"):
         write_archive(tmp_path / "gradebook.db", {})
     (tmp_path / "folder.zip").mkdir()
-    with pytest.raises(CourseError, match="Cannot write"):
+    with pytest.raises(FolderError, match="Cannot write"):
         write_archive(tmp_path / "folder.zip", {})
     assert os.listdir(tmp_path) == ["folder.zip"]
 
