@@ -14,7 +14,7 @@ from typing import Any
 # Grading needs Linux, so these paths under tests/ are not collected on other systems.
 GRADING = (
     "grader", "library/labs/test_display_names.py", "library/labs/test_prerequisites.py",
-    "support/attacks", "support/attacked.py", "support/grading_*.py",
+    "support/attacks", "support/attacked.py", "support/grading_*.py", "support/gradescope_container.py",
 )  # fmt: skip
 
 ROOT = str(Path(__file__).parents[2])

@@ -32,7 +32,11 @@ function editable(index, id, label, source) {
   }
   const recording = cell.recording?.querySelector(NEEDS_PYTHON);
   if (recording) {
-    const textContent = "This is a preview. Click it or press Run to make it live.";
+    // An animation plays without Python, so only a click in its picture starts the download.
+    const isAnimation = recording.matches(".ds101-player");
+    const textContent = isAnimation
+      ? "This is a recording. Click a node or press Run to make it live."
+      : "This is a preview. Click it or press Run to make it live.";
     cell.recording.prepend(element("p", { className: "ds101-recording-note", textContent }));
     const makeLive = (event) => {
       event.preventDefault();
@@ -40,8 +44,7 @@ function editable(index, id, label, source) {
       if (!cell.busy) enqueue(index);
       cell.runButton.focus({ preventScroll: true });
     };
-    recording.addEventListener("click", makeLive, { capture: true });
-    recording.addEventListener("ds101-needs-kernel", makeLive);
+    recording.addEventListener(isAnimation ? "ds101-needs-kernel" : "click", makeLive, { capture: true });
   }
   return cell;
 }
