@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import Any
 
 from ds101.errors import LaunchError, NodeError
-from ds101.host import IN_BROWSER, unavailable_in_browser
 from ds101.model.code_transfer import pickle_call
 from ds101.model.source_location import format_location
 from ds101.processes import output
@@ -51,6 +50,8 @@ def spawn(function: Callable[..., Any], *arguments: Any, name: str | None = None
         Mistake: The function or an argument uses something that cannot be pickled.
         LaunchError: The process could not be started.
     """
+    from ds101.host import IN_BROWSER, unavailable_in_browser  # Most grading sandboxes never need it.
+
     if IN_BROWSER:
         raise unavailable_in_browser("spawn", "real processes")
     process = Process(name or function.__name__)
