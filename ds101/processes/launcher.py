@@ -97,6 +97,8 @@ def catch_up() -> None:
 
 def preload(module: str) -> None:
     """Import a module in the supervisor, so that processes that need it start quickly."""
+    from ds101.host import IN_BROWSER
+
     if not IN_BROWSER:
         Launcher.current().command("preload", module)
 
