@@ -462,8 +462,11 @@ class ActiveFault:
 
     def end(self) -> None:
         """End this fault, leaving any others active. Do nothing if it has already ended."""
+        active = self._engine.faults.get(self._name)
+        if isinstance(active, Drop) and isinstance(self.fault, Drop):  # A cluster counts `times` down.
+            active = Drop(active.type, active.src, active.dst, self.fault.times)
         # After a simulation was rewound, the name may belong to another fault.
-        if not self._engine.closed and self._engine.faults.get(self._name, self.fault) == self.fault:
+        if not self._engine.closed and active == self.fault:
             self._engine.end([self._name])
 
     def __enter__(self) -> ActiveFault:

@@ -15,7 +15,8 @@ import psutil
 from ds101.processes import spawn
 from ds101.processes.forked_launcher import fork_supervisor
 fork_supervisor()
-sleeper = psutil.Process(spawn(time.sleep, 600).pid)
+process = spawn(time.sleep, 600)  # It would be killed if it were garbage collected.
+sleeper = psutil.Process(process.pid)
 assert sleeper.parent().cmdline() == psutil.Process().cmdline()
 print(sleeper.pid, sleeper.ppid(), flush=True)
 sys.stdin.read()
