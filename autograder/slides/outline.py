@@ -245,7 +245,7 @@ class _Deck:
             outputs.text = ""
 
     def reveal(self, prediction: Prediction, result: str) -> None:
-        if self.slides[-1].title != "Predict":  # Other slides came in between, so ask again.
+        if self.slides[-1].title != "Predict":  # Other slides came in between, so repeat the question.
             self.add("question", _question(prediction.question, prediction.choices), "Predict")
         slide = self.slides[-1]
         correct = _question(prediction.question, prediction.choices, matching_choice(prediction, result))

@@ -122,7 +122,7 @@ def test_a_reference_solution_gets_full_practice_points_in_the_same_runs_as_on_c
     assert result.printed.split() == expected.printed.split() != []
 
 
-def test_a_wrong_solution_gets_a_counterexample(run):
+def test_a_buggy_solution_gets_a_counterexample(run):
     *definitions, check = first_task(next(lab for lab in NODE_LABS if lab.name.startswith(QUICK_LAB)))
     definitions[-1] += "\nmax = min"
     report = run(*definitions, check).shown
