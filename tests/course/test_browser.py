@@ -227,6 +227,38 @@ def test_views_and_widgets_ask_for_a_rerun_after_a_restart_and_in_a_reopened_not
     widget_notice.wait_for()
 
 
+# anywidget imports each widget's script from a blob, and gives up on the widget if that takes more than 2 seconds.
+SLOW_WIDGETS = """
+const pause = "await new Promise((resume) => setTimeout(resume, 2500)); globalThis.delayed = true;";
+globalThis.Blob = new Proxy(Blob, {
+  construct: (target, [parts, options], derived) =>
+    Reflect.construct(target, [String(parts).includes("ds101-link") ? [pause, ...parts] : parts, options], derived),
+});
+"""
+
+
+def test_views_and_widgets_work_when_anywidget_is_slow_to_initialize(address, page, clone):
+    imports = "from ds101 import Simulation\nfrom ds101.examples import Bully\nfrom ds101.widgets import cut"
+    board = "board = cut({'bully': Simulation(Bully, n=2)}, {'ask': lambda world: 6 * 7})"
+    view = "world = Simulation(Bully, n=3, seed=7)\nworld.wait(0.05)\nworld.live()"
+    # The kernel sends the table's new row while the page is still loading the widget.
+    cells = [new_code_cell(f"{imports}\n{board}\ndisplay(board)\nboard.ask('ask')\n{view}")]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), clone / "course/live.ipynb")
+    page.add_init_script(SLOW_WIDGETS)
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/live.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    choose(page, "Run", "runmenu:run-all")
+    page.wait_for_function("globalThis.delayed")
+
+    player = page.locator(".ds101-player")
+    player.locator(".node[title^='n1, running']").click()
+    page.get_by_role("menuitem", name="Crash").click()
+    player.locator(".node[title^='n1, crashed']").wait_for()
+    expect(player.locator(".notice")).to_be_empty()
+    page.locator(".ds101-widget").get_by_role("cell", name="42").wait_for()
+
+
 def test_shift_enter_runs_the_next_cell_after_an_answer_is_clicked(address, page, clone):
     cells = [
         new_code_cell("from ds101.widgets import predict\npredict('Which?', 'left', 'right')"),

@@ -38,6 +38,20 @@ function linkTo(model, forget) {
   };
 }
 
+// If this script takes more than 2 seconds to load, anywidget still runs it, but rejects every message from the kernel,
+// past and future. In that case, bypass its message handler, and ask the kernel to repeat what it sent last.
+async function recoverFromTimeout(model) {
+  const widget = await model.widget_manager?.get_model?.(model.get("comm_id"));
+  try {
+    await widget?._handle_comm_msg?.({ content: { data: { method: "probe" } } }); // An unknown method is ignored.
+  } catch {
+    widget.comm?.on_msg(({ content: { data } }) => {
+      if (data.method === "custom") widget.trigger("msg:custom", data.content);
+    });
+    model.send({ resend: true });
+  }
+}
+
 export default {
   initialize({ model }) {
     const name = model.get("ident");
@@ -46,5 +60,6 @@ export default {
     });
     registry.links[name] = [...(registry.links[name] || []), link];
     dispatchEvent(new Event("ds101-link"));
+    recoverFromTimeout(model); // Awaiting it would deadlock, because anywidget holds messages until this returns.
   },
 };
