@@ -52,9 +52,10 @@ class GroupWorkers:
             yield self._serve(*ready.popleft())
 
     def _key(self, prepared: Prepared) -> str:
+        """Identify a job by the submitted files. The prepared notebook would not do: new cells get random IDs."""
         job = prepared.job
         parts = (self._partners[job.student], prepared.digest, job.questions, job.alone)
-        return sha256(ascii(parts).encode() + job.notebook).hexdigest()
+        return sha256(ascii(parts).encode()).hexdigest()
 
     def _serve(self, key: str, prepared: Prepared) -> tuple[Prepared, Result]:
         outcome = self._results[key]

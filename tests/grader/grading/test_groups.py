@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import json
 from pathlib import Path
 
 import nbformat
@@ -15,6 +16,7 @@ from rich.console import Console
 from autograder.grading.answers import write_answers
 from autograder.grading.archives import collect
 from autograder.grading.course import Course, CourseError
+from autograder.grading.edits import name_of
 from autograder.grading.feedback import feedback
 from autograder.grading.group_lists import import_groups, read_groups
 from autograder.grading.groups import read_partners
@@ -115,6 +117,19 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
     submit(course, "lwei", notebook=notebook)
     run(course)
     assert "bkim+ivogl+wli and lwei" in write_report(course, LAB, None).read_text()
+
+
+def test_a_group_is_run_once_even_if_its_notebook_is_repaired(course: Course) -> None:
+    notebook = released()
+    cells = {name_of(cell): cell for cell in notebook.cells}
+    notebook.cells.remove(cells["check-encode"])
+    cells["check-decoder"].source += "\nprint('our own line')"
+    notebook.cells[1].id = notebook.cells[0].id
+    del notebook.cells[2]["id"]
+    submit(course, "ivogl", notebook=json.dumps(notebook).encode())
+    declare(course)
+    assert run(course)[0]
+    assert (calls(course), tuple(recorded(course))) == (1, RED)
 
 
 def test_an_undecided_group_is_retried_once_for_all_members(course: Course) -> None:
