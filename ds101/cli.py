@@ -6,6 +6,7 @@ they need when they run, so that `ds101 --help` stays fast.
 
 from __future__ import annotations
 
+import gc
 import sys
 from collections.abc import Callable
 from contextlib import suppress
@@ -20,6 +21,7 @@ from ds101 import __version__
 from ds101.console import use_fallbacks
 from ds101.errors import Ds101Error, Mistake
 
+GC_THRESHOLD = 10_000  # With the default, a sixth of the time to import nbgrader goes to collections that find nothing.
 INSTRUCTOR_COMMANDS = ("doctor", "export", "feedback", "grade", "release")
 IN_CLONE = (Path(__file__).parents[1] / "solutions").is_dir()
 ACCEPT_ANY_ARGUMENTS = {"allow_extra_args": True, "ignore_unknown_options": True}
@@ -293,6 +295,7 @@ app.command(hidden=not IN_CLONE, rich_help_panel=MAINTAINERS)(coverage)
 def main() -> None:
     """Run the command line. This is the entry point of the `ds101` script."""
     use_fallbacks()
+    gc.set_threshold(GC_THRESHOLD)
     try:
         app()
     except Ds101Error as error:

@@ -32,6 +32,7 @@ from autograder.sandbox.client import CellOutput, Client
 from autograder.sandbox.errors import NoSandbox
 from autograder.sandbox.folders import Folder
 from autograder.sandbox.provisioner import SandboxProvisioner
+from ds101.labs.graded_kernel import FORK_SUPERVISOR
 
 GRACE = 20.0  # seconds for an interrupted cell to stop
 STARTUP_TIMEOUT = 60  # seconds for a kernel to respond, which normally takes less than one
@@ -190,7 +191,8 @@ class KernelRun:
     async def _start_kernel(self) -> bool:
         """Start the kernel, and return True if it responds."""
         try:
-            await self.manager.start_kernel(cwd=str(self.folder))
+            options = [FORK_SUPERVISOR] if self.imports else []  # Only a lab has imports.
+            await self.manager.start_kernel(cwd=str(self.folder), extra_arguments=options)
             self.client.kc = self.manager.client()
             self.client.kc.start_channels()
             await self.client.kc.wait_for_ready(timeout=STARTUP_TIMEOUT)

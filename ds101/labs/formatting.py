@@ -27,11 +27,18 @@ def format_value(value: object) -> str:
     >>> format_value("hi"), format_value("a" * 1000)
     ("'hi'", "'aaaaaaaaaaaaaaaaaaaaaaa… (1,000 characters)")
     """
-    text = repr(value)
+    text = repr(_beginning(value))
     if len(text) <= MAX_CHARACTERS:
         return text
     size = f" ({len(value):,} characters)" if isinstance(value, str) else ""
     return f"{text[: MAX_CHARACTERS - 16]}…{size}"
+
+
+def _beginning(value: object) -> object:
+    """Drop the part of a string or list that `format_value` would cut off, because `repr` is slow for a megabyte."""
+    if type(value) is list:
+        return [item[:MAX_CHARACTERS] if type(item) is str else item for item in value[:MAX_CHARACTERS]]
+    return value[:MAX_CHARACTERS] if type(value) is str or type(value) is bytes else value
 
 
 def format_outcome(outcome: Outcome, value: Callable[[object], str] = format_value, *, place: bool = True) -> str:

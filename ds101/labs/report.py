@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from html import escape
 from textwrap import shorten
+from typing import TYPE_CHECKING
 
 from ds101.checks.render import VERDICT_SYMBOLS, html_of, text_of, with_code
 from ds101.checks.result import CheckResult
@@ -17,8 +18,10 @@ from ds101.errors import Mistake
 from ds101.host import IN_BROWSER
 from ds101.labs.prerequisites import prerequisite_hint
 from ds101.labs.specification import Lab, Property, find_lab
-from ds101.live import Player
 from ds101.verdict import Verdict
+
+if TYPE_CHECKING:
+    from ds101.live import Player
 
 COLORS = {Verdict.HOLDS: "#15803d", Verdict.BROKEN: "#dc2626", Verdict.INCONCLUSIVE: "#b45309"}
 MAX_REASON_LENGTH = 300  # characters
@@ -131,6 +134,8 @@ class Report:
         Raises:
             Mistake: If the report has no trace to play.
         """
+        from ds101.live import Player  # A graded notebook never needs it.
+
         explained = self.explained
         trace = self.findings[explained.title].trace if explained else None
         if trace is None:

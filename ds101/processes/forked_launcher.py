@@ -1,7 +1,8 @@
 """A supervisor that is forked from the calling program, which saves starting and importing in a new interpreter.
 
-The grader uses it in each job's process. It is not suitable for a notebook, whose kernel already has threads, or for
-untrusted code, because every process that it starts inherits a copy of the caller's memory.
+The grader uses it in each job's process, and in a grading kernel before the kernel starts. A running kernel cannot use
+it, because it has threads. Every process that it starts inherits a copy of the caller's memory, so a caller that holds
+secrets must not use it for untrusted code.
 """
 
 from __future__ import annotations

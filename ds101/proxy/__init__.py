@@ -27,11 +27,16 @@ unchanged and in order, as TCP guarantees. You control *when* they arrive and ho
 - log.py          the record of the proxy's traffic
 """
 
-from ds101.proxy.faults import ByteLink, Cut, HalfOpen
-from ds101.proxy.line_server import LineClient, LineServer
-from ds101.proxy.log import Flow, Log, Passage
-from ds101.proxy.proxy import ActiveFault, Proxy
-from ds101.proxy.tap import Tap
+from typing import TYPE_CHECKING
+
+from ds101.lazy import lazy_imports
+
+if TYPE_CHECKING:
+    from ds101.proxy.faults import ByteLink, Cut, HalfOpen
+    from ds101.proxy.line_server import LineClient, LineServer
+    from ds101.proxy.log import Flow, Log, Passage
+    from ds101.proxy.proxy import ActiveFault, Proxy
+    from ds101.proxy.tap import Tap
 
 __all__ = [
     "ActiveFault",
@@ -46,3 +51,13 @@ __all__ = [
     "Proxy",
     "Tap",
 ]
+__getattr__, __dir__ = lazy_imports(
+    __name__,
+    {
+        **dict.fromkeys(("ByteLink", "Cut", "HalfOpen"), "faults"),
+        **dict.fromkeys(("LineClient", "LineServer"), "line_server"),
+        **dict.fromkeys(("Flow", "Log", "Passage"), "log"),
+        **dict.fromkeys(("ActiveFault", "Proxy"), "proxy"),
+        "Tap": "tap",
+    },
+)

@@ -16,13 +16,10 @@ from contextlib import suppress
 
 from ds101.proxy.conditions import Conditions, RandomDraws
 from ds101.proxy.log import Flow
-from ds101.proxy.sock_diag import Receiver
+from ds101.proxy.sock_diag import SLICE_INTERVAL, Receiver
 
 MAX_BUFFERED_BYTES = 1 << 20  # maximum bytes buffered in one direction of one connection
 MAX_CHUNK_BYTES = 1 << 16  # maximum bytes per read or write
-# seconds between slices when there is no way to tell whether the receiver has read the previous one
-SLICE_INTERVAL = 0.001
-READ_TIMEOUT = 1.0  # seconds to wait for the receiver to read a slice before sending the next one anyway
 # The receiver is polled this many times without sleeping, and then once every `SLICE_INTERVAL` seconds.
 QUICK_POLLS = 30
 
@@ -150,17 +147,13 @@ class Pump:
                 due = max(due, self.free_at)
             if due > now():
                 await self._wait_for_change(due - now())
-            elif conditions.is_slicing and self.waiting[0][1] and self._is_unread(now()):
+            elif conditions.is_slicing and self.waiting[0][1] and self._is_unread():
                 await self._wait_before_polling()
             else:
                 return conditions
 
-    def _is_unread(self, now: float) -> bool:
-        """Return whether the previous slice is still unread, in which case the next one would merge with it."""
-        if now > self.sent_at + READ_TIMEOUT:
-            return False
-        read = self.receiver.has_read(self.bytes_out)
-        return now < self.sent_at + SLICE_INTERVAL if read is None else not read
+    def _is_unread(self) -> bool:
+        return self.receiver.is_unread(self.bytes_out, asyncio.get_running_loop().time() - self.sent_at)
 
     async def _wait_before_polling(self) -> None:
         """Yield without sleeping at first, because most receivers read at once and the shortest sleep is 1 ms."""

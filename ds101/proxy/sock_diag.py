@@ -19,6 +19,9 @@ ANSWER = struct.Struct("=BBBB48xIII8x")  # struct inet_diag_msg: family, state, 
 CONNECTED = {1, 4, 5, 8}  # the states that still allow reading: ESTABLISHED, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT
 ALL_STATES = 0xFFFFFFFF
 NO_COOKIE = b"\xff" * 8
+# seconds between slices when there is no way to tell whether the receiver has read the previous one
+SLICE_INTERVAL = 0.001
+READ_TIMEOUT = 1.0  # seconds to wait for the receiver to read a slice before sending the next one anyway
 
 
 class Receiver:
@@ -27,6 +30,13 @@ class Receiver:
     def __init__(self, sink: socket.socket) -> None:
         self.sink = sink
         self._request: bytes | None = None
+
+    def is_unread(self, sent: int, elapsed: float) -> bool:
+        """Return whether a slice that was sent `elapsed` seconds ago is unread, so that the next one should wait."""
+        if elapsed > READ_TIMEOUT:
+            return False
+        read = self.has_read(sent)
+        return elapsed < SLICE_INTERVAL if read is None else not read
 
     def has_read(self, sent: int) -> bool | None:
         """Return whether the receiver has read all `sent` bytes of the stream, or None if that cannot be determined."""

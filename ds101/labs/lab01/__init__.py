@@ -9,7 +9,7 @@ or joined at any point, delayed, or cut off. A peer may crash, stop reading or w
 - pictures.py        the opening figure of the notebook
 - properties/        the graded checks
 - scenarios/         the test cases and their generators
-- harness/           scripted peers, the reference parts, and the handling of timing noise
+- harness/           scripted peers, a slicing relay, the reference parts, and the handling of timing noise
 """
 
 from typing import TYPE_CHECKING

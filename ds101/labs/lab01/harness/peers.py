@@ -6,12 +6,11 @@ import socket
 import struct
 import threading
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
 
 from ds101.labs.lab01.given import LIMIT, Address, set_buffers
 from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT
-from ds101.proxy import Proxy
 
 READ_SIZE = 1 << 16
 SMALL_BUFFER = 1 << 14  # A socket buffer of this many bytes fills up quickly.
@@ -29,17 +28,6 @@ def ample_timeout(size: int) -> float:
 def reset_on_close(connection: socket.socket) -> None:
     """Make `close` reset the connection instead of ending its stream."""
     connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-
-
-@contextmanager
-def sliced(address: Address, size: int) -> Iterator[Address]:
-    """Yield the address of a proxy that forwards at most `size` bytes at a time, or `address` itself if that is 0."""
-    if not size:
-        yield address
-        return
-    with Proxy(address) as proxy:
-        proxy.link(slice=size)
-        yield proxy.address
 
 
 class Peer:

@@ -13,8 +13,9 @@ from ds101.draw.text_format import counted
 from ds101.labs.formatting import format_bytes, format_outcome, format_value
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
 from ds101.labs.lab01.given import Address, Replacements, Truncated, replaced, set_buffers
-from ds101.labs.lab01.harness.peers import SMALL_BUFFER, Peer, ample_timeout, reset_on_close, sliced
+from ds101.labs.lab01.harness.peers import SMALL_BUFFER, Peer, ample_timeout, reset_on_close
 from ds101.labs.lab01.harness.reference_parts import frame
+from ds101.labs.lab01.harness.slicing_relay import sliced
 from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_busy
 from ds101.labs.lab01.partial_socket import PartialSocket
 from ds101.labs.lab01.properties.common import briefly, raised, unwritten

@@ -21,9 +21,9 @@ from ds101.labs.lab01.harness.peers import (
     RawClient,
     ample_timeout,
     reset_on_close,
-    sliced,
 )
 from ds101.labs.lab01.harness.reference_parts import frame
+from ds101.labs.lab01.harness.slicing_relay import sliced_client
 from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_busy
 from ds101.labs.lab01.properties.substitution import DependentPart, with_correct_dependencies
 from ds101.labs.lab01.scenarios.connections import HELLO, BadClient, Session, bad_clients, sessions
@@ -103,7 +103,7 @@ def _run_sessions(address: Address, group: list[tuple[int, Session]], steps: lis
     with ExitStack() as stack:
         clients = []
         for number, session in group:  # Every client sends half of its data before the first one finishes.
-            client = stack.enter_context(RawClient(stack.enter_context(sliced(address, session.slice)), SMALL_BUFFER))
+            client = stack.enter_context(sliced_client(address, session.slice, SMALL_BUFFER))
             data = b"".join(frame(message * session.times) for message in session.messages)
             middle = len(data) // 2 if len(group) > 1 else 0
             client.send(data[:middle])

@@ -89,7 +89,7 @@ class Stream:
 
     @property
     def data(self) -> bytes:
-        return b"".join(map(frame, self.sent))
+        return b"".join(frame(message * self.times) for message in self.messages) * self.rounds
 
     @property
     def pieces(self) -> list[bytes]:
