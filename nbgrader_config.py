@@ -53,6 +53,22 @@ if autograder := find_spec("autograder"):
         "markdown2html": "autograder.notebooks.sanitize.markdown2html",
     }
 
+    # These are nbgrader's defaults, except that a notebook that does not import `NotYet` gets nbgrader's own stub.
+    c.GenerateAssignment.preprocessors = [
+        "nbgrader.preprocessors.IncludeHeaderFooter",
+        "nbgrader.preprocessors.InstantiateTests",
+        "nbgrader.preprocessors.LockCells",
+        "autograder.grading.stubs.ClearSolutionsWithStub",
+        "nbgrader.preprocessors.ClearOutput",
+        "nbgrader.preprocessors.CheckCellMetadata",
+        "nbgrader.preprocessors.ComputeChecksums",
+        "nbgrader.preprocessors.SaveCells",
+        "nbgrader.preprocessors.ClearHiddenTests",
+        "nbgrader.preprocessors.ClearMarkScheme",
+        "nbgrader.preprocessors.ComputeChecksums",
+        "nbgrader.preprocessors.CheckCellMetadata",
+    ]
+
     # Scores come from the judge and late penalties from deadlines.csv, so `nbgrader autograde` and formgrader's
     # Autograde button record the same grades as `ds101 grade`.
     c.Autograde.autograde_preprocessors = [

@@ -1,12 +1,14 @@
 """Turn submissions into grades in nbgrader's gradebook. Only `autograder.execute` runs student code.
 
 - course.py               the instructor's repository: its configuration, labs and grading secret
-- source.py               the source and the released form of one lab
+- source.py               the source and the released form of each notebook of a lab
+- stubs.py                chooses the code that replaces a solution in a released notebook
 - questions.py            the graded checks of a lab, and their seeds
 - submission_files.py     reads a submission's notebooks, files and timestamp
 - safe_files.py           reads untrusted folders
 - names.py                recognizes labs and people in file names
-- notebook_selection.py   chooses the notebook to grade when there are several
+- notebook_selection.py   chooses the file to grade when a submission has several
+- notebook_matching.py    matches submitted files to the notebooks of a lab that has several
 - edits.py                finds the student's own text in a notebook
 - recovery.py             finds code that is in the wrong cell
 - written.py              finds written answers that are in the wrong cell
@@ -24,6 +26,8 @@
 - interrupts.py           stops a run at a safe point after Ctrl-C
 - sinks.py                stages the results of a regrade until they are confirmed
 - register.py             updates the gradebook when a lab's cells or points change
+- notebook_changes.py     updates the gradebook when a notebook is added, renamed or removed
+- cell_archive.py         keeps the manual grades of removed cells
 - staleness.py            detects grades that are out of date
 - fingerprints.py         identifies the code that computed a grade
 - versions.py             compares the versions of the checks in notebooks and grades

@@ -14,13 +14,13 @@ from autograder.grading.archive_files import open_archive
 from autograder.grading.archive_layouts import read_submissions
 from autograder.grading.archive_names import ANONYMOUS, CANVAS, FOLDER
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.gradebook import SUBMISSIONS
+from autograder.grading.gradebook import SUBMISSIONS, of_lab
 from autograder.grading.group_matching import Match
 from autograder.grading.identity import Directory, Discarded, Receipt, Upload, open_directory
 from autograder.grading.locking import lock_course
 from autograder.grading.matching import record_answer
 from autograder.grading.moving import set_aside, submitted_entries
-from autograder.grading.names import is_notebook, mentions_lab, name_key
+from autograder.grading.names import is_notebook, mentions_lab, name_key, named_notebook
 from autograder.grading.placement import Ask, Outcome, conclude, discard, folder_errors, placeholder_for, reconcile
 from autograder.grading.student_index import StudentIndex
 from autograder.grading.submission_files import STAGING, TIMESTAMP
@@ -129,9 +129,20 @@ def _is_discarded(directory: Directory, lab: str, submission: Submission, force:
     return False
 
 
+def _parts(course: Course, lab: str) -> list[str]:
+    """Return the names of a lab's graded notebooks if it has several, and otherwise an empty list."""
+    names = course.notebook_names(lab)
+    return names if len(names) > 1 else []
+
+
 def _reject_other_lab(course: Course, lab: str, submissions: list[Submission]) -> None:
+    parts = _parts(course, lab)
+
+    def is_named_after(path: str, lab_name: str) -> bool:
+        return mentions_lab(path, lab_name) or (lab_name == lab and bool(named_notebook(path, parts)))
+
     def count(lab_name: str) -> int:
-        return sum(any(mentions_lab(name.path, lab_name) for _, name in each.entries) for each in submissions)
+        return sum(any(is_named_after(name.path, lab_name) for _, name in each.entries) for each in submissions)
 
     other = max(course.labs(), key=count, default=lab)
     if count(other) > 2 * count(lab) + 1:
@@ -195,7 +206,7 @@ def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list
     for owner in upload.owners:
         shutil.rmtree(staging, ignore_errors=True)
         staging.mkdir(parents=True)
-        unpacked = unpack(archive, entries, staging, lab)
+        unpacked = unpack(archive, entries, staging, lab, _parts(course, lab))
         folder = course.folder("submitted") / owner / lab
         if not upload.fingerprint and upload.system != FOLDER and _is_from_archive(folder / TIMESTAMP, entries):
             (folder / TIMESTAMP).unlink()  # Earlier versions of ds101 extracted the student's own timestamp.
@@ -206,7 +217,7 @@ def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list
             ):
                 continue
             # An empty digest makes `export` withhold the old grade until the new files have been graded.
-            graded = SUBMISSIONS.update().where(SUBMISSIONS.c.lab == lab, SUBMISSIONS.c.student == owner)
+            graded = SUBMISSIONS.update().where(of_lab(SUBMISSIONS, lab), SUBMISSIONS.c.student == owner)
             directory.session.execute(graded.values(digest=""))
             directory.session.commit()
             if (folder / TIMESTAMP).exists() and directory.receipt(upload) is None:
@@ -234,8 +245,12 @@ def _has_same_files(folder: Path, staging: Path) -> bool:
 def _notes(directory: Directory, upload: Upload, match: Match, entries: list[Entry], unpacked: Unpacked) -> list[str]:
     notes = []
     notebooks = [path for path in unpacked.files if is_notebook(path)]
-    if not notebooks and not any(path.casefold().endswith(".zip") for path in unpacked.files):
+    has_zip = any(path.casefold().endswith(".zip") for path in unpacked.files)
+    if not notebooks and not has_zip:
         notes.append("There is no notebook, so the submission will be held for review")
+    elif parts := _parts(directory.course, upload.lab):
+        if not has_zip and (missing := set(parts) - {named_notebook(path, parts) for path in notebooks}):
+            notes.append(f"No file is named after {' or '.join(sorted(missing))}, so a notebook may be missing")
     elif notebooks and not any(mentions_lab(path, upload.lab) for path in notebooks):
         notes.append(f"No file is named after {upload.lab}, so check that it is the right notebook")
     if upload.late:

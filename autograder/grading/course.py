@@ -100,12 +100,12 @@ class Course:
         """Return the names of a lab's source notebooks, without .ipynb. Of several, only graded ones count."""
         paths = sorted((self.folder("source") / lab).glob("[!.]*.ipynb"))
         graded = [path for path in paths if len(paths) == 1 or _has_points(path)]
-        return [path.stem for path in graded]
+        return [path.stem for path in graded] or [lab]
 
     def notebook_name(self, lab: str) -> str:
         """Return the name of a lab's notebook. In an assignment made in formgrader, it may differ from the lab's."""
         names = self.notebook_names(lab)
-        return lab if lab in names or not names else names[0]
+        return lab if lab in names else names[0]
 
     def lab(self, name: str) -> str:
         """Return the full name of a lab, such as lab01-framing for lab01.

@@ -36,8 +36,12 @@ def feedback(course: Course, name: str, out: Console) -> bool:
         return all(submission.student_id in pages for submission in submissions_of(session, lab))
 
 
-def write_pages(course: Course, lab: str, out: Console) -> dict[str, Path]:
-    """Generate and list the pages of a lab. Return those that were written, and none left over from an earlier run."""
+def write_pages(course: Course, lab: str, out: Console) -> dict[str, list[Path]]:
+    """Generate and list the pages of a lab, one for each notebook.
+
+    Returns:
+        The pages of each student for whom all were written. None is left over from an earlier run.
+    """
     with open_gradebook(course) as book:
         refresh_penalties(book, lab)
         with book.transaction() as session:
@@ -49,12 +53,12 @@ def write_pages(course: Course, lab: str, out: Console) -> dict[str, Path]:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     converted = _generate(course, lab)
     table = Table("Student", "Score", "Penalty", "Feedback", title=lab, title_justify="left")
-    page_name = f"{course.notebook_name(lab)}.html"
-    pages = {student: course.folder("feedback") / student / lab / page_name for student in students}
-    pages = {student: page for student, page in pages.items() if student in converted and page.is_file()}
+    folder, names = course.folder("feedback"), course.notebook_names(lab)
+    pages = {student: [folder / student / lab / f"{name}.html" for name in names] for student in students}
+    pages = {student: own for student, own in pages.items() if converted.issuperset(own)}
     for student in students:
-        page = pages.get(student)
-        location = str(page.relative_to(course.root)) if page else "Missing. Regrade this submission."
+        paths = "\n".join(str(page.relative_to(course.root)) for page in pages.get(student, ()))
+        location = paths or "Missing. Regrade this submission."
         table.add_row(plain(student), *scores[student], plain(location))
     out.print(table)
     if held:
@@ -83,8 +87,8 @@ class _Generator(GenerateFeedback):
         self.assignments = {folder: glob(f"{escape(folder)}/*.ipynb") for folder in folders}
 
 
-def _generate(course: Course, lab: str) -> set[str]:
-    """Generate all pages, and return their students. nbgrader skips a notebook that it cannot convert."""
+def _generate(course: Course, lab: str) -> set[Path]:
+    """Generate all pages, and return their paths. nbgrader skips a notebook that it cannot convert."""
     config = Config(course.config)
     config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
     silent_log = logging.getLogger("ds101.feedback")
@@ -96,5 +100,7 @@ def _generate(course: Course, lab: str) -> set[str]:
         converter.force, converter.converted = True, []
         with suppress(NbGraderException):  # The table shows which pages are missing.
             converter.start()
-    notebook_name = course.notebook_name(lab)
-    return {path.parent.parent.name for path in converter.converted if path.stem == notebook_name}
+    pages = (
+        course.folder("feedback") / path.parents[1].name / lab / f"{path.stem}.html" for path in converter.converted
+    )
+    return {page for page in pages if page.is_file()}

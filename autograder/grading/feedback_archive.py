@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile
 
@@ -13,7 +13,7 @@ from rich.console import Console
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.export import UNGRADED, current_grades
 from autograder.grading.feedback import write_pages
-from autograder.grading.feedback_names import RECIPIENTS, Recipients
+from autograder.grading.feedback_names import RECIPIENTS, Recipients, name_pages
 from autograder.grading.folders import replacing
 from autograder.grading.gradebook import RecordedSubmission, open_gradebook
 from autograder.grading.identity import open_directory
@@ -21,7 +21,7 @@ from autograder.grading.lms_tables import LabGrade
 from autograder.grading.locking import lock_course
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.placement import Outcome
-from autograder.grading.source import open_source
+from autograder.grading.source import open_sources
 from autograder.grading.staleness import Stale, stale_students
 
 INSTRUCTIONS = {
@@ -72,8 +72,9 @@ def write_archive(
             recipients = RECIPIENTS[system](directory, lab, sorted(grades))
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
         files, left_out = _deliverable(recipients, wanted, withheld, results)
-        if files:
-            _write_zip(path, {file: pages[members[0]] for file, members in files.items()})
+        entries = [entry for file, members in files.items() for entry in name_pages(file, pages[members[0]]).items()]
+        if entries:
+            _write_zip(path, dict(entries))
     for reason, names in left_out.items():
         outcome.problem(f"Left out of the archive: {', '.join(sorted(names))}. {reason}")
     if not files:
@@ -82,7 +83,7 @@ def write_archive(
         return outcome
     if any(len(members) > 1 for members in files.values()):
         outcome.append(GROUP_NOTE)
-    outcome.append(f"Wrote {path} with {len(files)} page{'s' * (len(files) > 1)}. {INSTRUCTIONS[system]}")
+    outcome.append(f"Wrote {path} with {len(entries)} page{'s' * (len(entries) > 1)}. {INSTRUCTIONS[system]}")
     return outcome
 
 
@@ -96,7 +97,7 @@ def _select(grades: Mapping[str, LabGrade], students: Sequence[str], lab: str) -
     return selected or set(grades)
 
 
-def _withheld(course: Course, lab: str, grades: Mapping[str, LabGrade], pages: Mapping[str, Path]) -> dict[str, str]:
+def _withheld(course: Course, lab: str, grades: Mapping[str, LabGrade], pages: Container[str]) -> dict[str, str]:
     """Return the reason why a page must not be returned yet, by student."""
     reasons = {}
     for student, grade in grades.items():
@@ -104,11 +105,11 @@ def _withheld(course: Course, lab: str, grades: Mapping[str, LabGrade], pages: M
             reasons[student] = f"The grade is not final. {grade.reason or 'Manual grading is not finished.'}"
         elif student not in pages:
             reasons[student] = "The page could not be generated. Regrade the submission."
-    with open_source(course, lab) as source, open_gradebook(course) as book:
-        stale = stale_students(source, book)
+    with open_sources(course, lab) as sources, open_gradebook(course) as book:
+        stale = [stale_students(source, book) for source in sources]
     # As in an export, grades from other checks remain valid, because the instructor may choose not to regrade.
     for cause in (Stale.SUBMISSION, Stale.POINTS):
-        for student in stale.get(cause, ()):
+        for student in (student for by_cause in stale for student in by_cause.get(cause, ())):
             if UNGRADED not in reasons.get(student, ""):
                 reasons[student] = f"The grade is stale: {cause.value.format(lab=short_name(lab))}"
     return reasons
@@ -123,7 +124,7 @@ def _result(submission: SubmittedAssignment, recorded: Mapping[str, RecordedSubm
             {comment.cell_id: comment.comment for comment in notebook.comments},
             notebook.late_submission_penalty,
         )
-        for notebook in submission.notebooks
+        for notebook in sorted(submission.notebooks, key=lambda notebook: notebook.name)
     ]
 
 

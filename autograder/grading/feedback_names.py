@@ -16,8 +16,9 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
 from autograder.grading.course import short_name
@@ -72,6 +73,18 @@ RECIPIENTS: dict[str, Callable[[Directory, str, Iterable[str]], Recipients]] = {
     "canvas": canvas_recipients,
     "moodle": moodle_recipients,
 }
+
+
+def name_pages(file: str, pages: Sequence[Path]) -> dict[str, Path]:
+    """Return a recipient's pages by file name. Several pages are numbered, because their names may lose letters.
+
+    >>> list(name_pages("ida_7_feedback-ps1.html", [Path("part a.html"), Path("part_b.html")]))
+    ['ida_7_feedback-ps1-1-part-a.html', 'ida_7_feedback-ps1-2-part-b.html']
+    """
+    if len(pages) == 1:
+        return {file: pages[0]}
+    stem = file.removesuffix(".html")
+    return {f"{stem}-{number}-{_dashed(page.stem)}.html": page for number, page in enumerate(pages, 1)}
 
 
 def _uploads_by_owner(directory: Directory, lab: str, *systems: str) -> defaultdict[str, list[Upload]]:
@@ -159,4 +172,8 @@ def _letters(name: str) -> str:
 
 def _page_name(lab: str) -> str:
     """Return the end of each name. The lab does not come first, because Canvas ignores names that end in `_link...`."""
-    return f"feedback-{re.sub('[^A-Za-z0-9]', '-', lab)}.html"
+    return f"feedback-{_dashed(lab)}.html"
+
+
+def _dashed(name: str) -> str:
+    return re.sub("[^A-Za-z0-9]", "-", name)

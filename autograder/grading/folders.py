@@ -5,7 +5,7 @@ from __future__ import annotations
 import mimetypes
 import os
 import shutil
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -20,15 +20,15 @@ class FolderError(Ds101Error, OSError):
     """A failure to write a folder of the course."""
 
 
-def write_folder(folder: Path, files: dict[str, bytes], permissions: int) -> None:
-    """Make a folder contain exactly these files.
+def write_folder(folder: Path, files: dict[str, bytes], permissions: int, keep: Iterable[str] = ()) -> None:
+    """Make a folder contain exactly these files, and those in `keep` that it already has.
 
     Raises:
         FolderError: The folder cannot be written.
     """
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        _remove_stale_entries(folder, set(files))
+        _remove_stale_entries(folder, {*files, *keep})
         for name, content in files.items():
             _write(folder / name, content, permissions, folder.with_name(TEMPORARY_NAME))
     except OSError as error:

@@ -10,6 +10,7 @@ from functools import cache
 
 from nbgrader.api import Student
 from rich.console import Console
+from rich.markup import escape
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeElapsedColumn
 from sqlalchemy import select
 
@@ -27,7 +28,7 @@ from autograder.grading.record import Recorder
 from autograder.grading.register import register
 from autograder.grading.run import GradingBatch, LazyWorkers, Tally, parallel_question_count, worker_count
 from autograder.grading.sinks import Sink, StagedResults, differences
-from autograder.grading.source import Source, open_source
+from autograder.grading.source import Source, open_sources
 from autograder.grading.staleness import Stale, lab_change, warnings_for
 from autograder.grading.submission_files import invalid_folders, submissions, unknown_entries
 from autograder.grading.tables import INVALID_FOLDER, differences_table, grades_table, plain
@@ -38,6 +39,7 @@ from autograder.sandbox.folders import temporary
 from ds101.errors import Ds101Error
 
 LOG_INTERVAL = 30.0  # seconds between progress lines when the output is not a terminal
+STOPPED = "Stopped. The grades recorded so far are safe ({} in this run). Run the same command again to resume."
 NEEDS_REVIEW = (
     "{} manual review. In JupyterLab, open Nbgrader → Formgrader → Manual Grading. Then run `ds101 feedback`."
 )
@@ -59,6 +61,10 @@ class Options:
     time_limit: float | None = None  # the total time limit for one submission, in seconds
     questions: tuple[str, ...] = ()  # the checks to regrade; by default, all of them
 
+    @property
+    def regrade(self) -> bool:
+        return self.force or bool(self.students)
+
 
 def grade(
     course: Course, name: str, options: Options, execute: Execute, out: Console, ask: Callable[[str], bool]
@@ -69,27 +75,28 @@ def grade(
         stack.enter_context(lock_course(course))
         _print(out, reconcile_course(course))
         students = _choose_students(course, lab, options.students)
-        source = stack.enter_context(open_source(course, lab))
+        sources = stack.enter_context(open_sources(course, lab))
         book = stack.enter_context(open_gradebook(course))
-        _print(out, register(source, book))
-        before = book.graded(lab)
-        recorder = Recorder(source, book, read_deadlines(course))
-        regrade = options.force or bool(options.students)
-        checks = [question.grade_id for question in source.questions]
-        if options.questions and (not regrade or not set(checks).issuperset(options.questions)):
-            raise CourseError(f"--question requires --force or --student, and must be one of: {', '.join(checks)}.")
-        folder = stack.enter_context(temporary())
-        sink: Sink = StagedResults(recorder, folder) if regrade else recorder
-        tally = _run(stack, course, recorder, sink, options, students, execute)
-        if isinstance(sink, StagedResults):
-            _write(sink, book, lab, options, out, ask)
+        for source in sources:
+            _print(out, register(source, book))
+        before = {source.key: book.graded(source.key) for source in sources}
+        _check_questions(sources, options)
+        deadlines = read_deadlines(course)
+        recorders = [Recorder(source, book, deadlines) for source in sources]
+        staged = [StagedResults(each, stack.enter_context(temporary())) for each in recorders if options.regrade]
+        tallies = _run(course, list(zip(recorders, staged or recorders, strict=True)), options, students, execute)
+        _write(staged, before, options, out, ask)
         _print(out, share_grades(course, lab))
-        graded = book.graded(lab)
-        if not regrade:
-            _show_regraded(source, before, graded, out)
-        rows = {student: graded[student] for student in students if student in graded}
-        out.print(grades_table(source, rows, _invalid_folders(course, lab, options)))
-        out.print(_summary(lab, students, tally), highlight=False)
+        complete, warnings = True, []
+        for source, tally in zip(sources, tallies, strict=True):
+            graded = book.graded(source.key)
+            if not options.regrade:
+                _show_regraded(source, before[source.key], graded, out)
+            rows = {student: graded[student] for student in students if student in graded}
+            out.print(grades_table(source, rows, _invalid_folders(course, lab, options)))
+            _print(out, [_summary(source.key, students, tally)])
+            complete &= len(rows) == len(students)
+            warnings += [*older_notebook_warnings(source, rows), *warnings_for(source, book)]
         if course.isolation != "bubblewrap":
             warning = f"The submissions ran without the sandbox, because c.Ds101.isolation is {course.isolation!r}."
             out.print(warning, highlight=False)
@@ -99,8 +106,15 @@ def grade(
         if held := _count_held(book, lab, students):
             subject = "1 submission needs" if held == 1 else f"{held} submissions need"
             out.print(NEEDS_REVIEW.format(subject), highlight=False)
-        _print(out, [*older_notebook_warnings(source, rows), *warnings_for(source, book)])
-        return all(student in graded for student in students)
+        _print(out, warnings)
+        return complete
+
+
+def _check_questions(sources: list[Source], options: Options) -> None:
+    """Refuse an unknown --question. An ID without a notebook's name stands for that cell in every notebook."""
+    labels = {source.label(each.grade_id): each.grade_id for source in sources for each in source.questions}
+    if options.questions and not (options.regrade and {*labels, *labels.values()}.issuperset(options.questions)):
+        raise CourseError(f"--question requires --force or --student, and must be one of: {', '.join(labels)}.")
 
 
 def _print(out: Console, messages: list[str]) -> None:
@@ -118,7 +132,7 @@ def _show_regraded(
         if student in after and after[student] != recorded
     }
     regraded = {student: after[student].grades for student, reason in reasons.items() if reason}
-    if changes := list(differences(source.lab, before, regraded)):
+    if changes := list(differences(source, before, regraded)):
         out.print(differences_table(changes, "What changed"))
     if count := sum(reason is Stale.POINTS for reason in reasons.values()):
         _print(out, [f"Submissions regraded because the lab's points or cells changed: {count}."])
@@ -141,50 +155,57 @@ def _missing_submissions(course: Course, book: Gradebook, lab: str, students: li
 
 
 def _run(
-    stack: ExitStack,
-    course: Course,
-    recorder: Recorder,
-    sink: Sink,
-    options: Options,
-    students: list[str],
-    execute: Execute,
-) -> Tally:
-    with ExitStack() as inner, _progress(recorder.source.lab, len(students)) as on_progress:
+    course: Course, notebooks: list[tuple[Recorder, Sink]], options: Options, students: list[str], execute: Execute
+) -> list[Tally]:
+    """Grade one notebook after another for all students, with the same workers."""
+    sources, tallies = [recorder.source for recorder, _ in notebooks], []
+    questions = [question for source in sources for question in source.questions]
+    parallel_questions = 1 if options.scheduler else parallel_question_count(len(students))
+    partners = read_partners(course, sources[0].lab)
+    with ExitStack() as stack:
         start = LazyWorkers(
-            inner,
+            stack,
             lambda: open_workers(
                 execute,
-                count=worker_count(
-                    options.workers or course.workers, len(students), questions=recorder.source.questions
-                ),
+                count=worker_count(options.workers or course.workers, len(students), questions=questions),
                 scheduler=options.scheduler,
                 time_limit=options.time_limit or total_time_limit(course.limits),
             ),
         )
-        already, regrade = recorder.book.graded(recorder.source.lab), isinstance(sink, StagedResults)
-        parallel_questions = 1 if options.scheduler else parallel_question_count(len(students))
-        partners = read_partners(course, recorder.source.lab)
-        workers = cache(lambda: GroupWorkers(start(), partners))
-        batch = GradingBatch(
-            recorder, sink, already, workers, regrade, on_progress, options.questions, parallel_questions
-        )
-        try:
-            return batch.grade(students)
-        except KeyboardInterrupt:
-            raise Stopped(
-                "Stopped. The grades recorded so far are safe "
-                f"({batch.tally.graded + batch.tally.refused} in this run). Run the same command again to resume."
-                if not isinstance(sink, StagedResults)
-                else "Stopped. No grades were changed."
-            ) from None
+        for recorder, sink in notebooks:
+            already, workers = recorder.book.graded(recorder.source.key), cache(lambda: GroupWorkers(start(), partners))
+            with _progress(recorder.source.key, len(students)) as on_progress:
+                batch = GradingBatch(
+                    recorder,
+                    sink,
+                    already,
+                    workers,
+                    options.regrade,
+                    on_progress,
+                    options.questions,
+                    parallel_questions,
+                )
+                tallies.append(batch.tally)
+                try:
+                    batch.grade(students)
+                except KeyboardInterrupt:
+                    count = sum(tally.graded + tally.refused for tally in tallies)
+                    raise Stopped(
+                        "Stopped. No grades were changed." if options.regrade else STOPPED.format(count)
+                    ) from None
+    return tallies
 
 
 def _write(
-    sink: StagedResults, book: Gradebook, lab: str, options: Options, out: Console, ask: Callable[[str], bool]
+    staged: list[StagedResults],
+    before: dict[str, dict[str, RecordedSubmission]],
+    options: Options,
+    out: Console,
+    ask: Callable[[str], bool],
 ) -> None:
-    """Show what a regrade would change, and write it after confirmation."""
-    before = book.graded(lab)
-    changes = [change for change in sink.differences(before) if change.student in before]
+    """Show what a regrade would change, and write it after confirmation. `before` has the grades by source key."""
+    pairs = [(sink, before[sink.recorder.source.key]) for sink in staged]
+    changes = [change for sink, old in pairs for change in sink.differences(old) if change.student in old]
     if changes:
         out.print(differences_table(changes))
         question = f"Save {len(changes)} changed grade{'s' if len(changes) > 1 else ''}?"
@@ -192,9 +213,10 @@ def _write(
             confirmed = options.yes or ask(question)
         if not confirmed:
             raise Stopped("The changes were not saved.")
-    elif any(student in before for student in sink.grades):
+    elif any(student in old for sink, old in pairs for student in sink.grades):
         out.print("No grades changed.")
-    sink.write()
+    for sink in staged:
+        sink.write()
 
 
 def _choose_students(course: Course, lab: str, students: tuple[str, ...]) -> list[str]:
@@ -225,15 +247,15 @@ def _summary(lab: str, students: list[str], tally: Tally) -> str:
 @contextmanager
 def _progress(lab: str, count: int) -> Iterator[Callable[[Tally], None]]:
     console = Console(stderr=True)
-    columns = (TextColumn(lab), BarColumn(), MofNCompleteColumn(), TimeElapsedColumn())
+    columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeElapsedColumn())
     with Progress(*columns, console=console, transient=True, disable=not console.is_terminal) as progress:
-        task, last_logged = progress.add_task(lab, total=count), [time.monotonic()]
+        task, last_logged = progress.add_task(escape(lab), total=count), [time.monotonic()]
 
         def update(tally: Tally) -> None:
             done = tally.graded + tally.refused + tally.already_graded
             progress.update(task, completed=done)
             if not console.is_terminal and (done == count or time.monotonic() > last_logged[0] + LOG_INTERVAL):
-                console.print(f"{lab}: {done} of {count}", highlight=False)
+                console.print(f"{lab}: {done} of {count}", highlight=False, markup=False)
                 last_logged[0] = time.monotonic()
 
         yield update

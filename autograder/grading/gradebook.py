@@ -1,5 +1,7 @@
 """Access nbgrader's gradebook and the extra tables in which ds101 records submissions and the judge's verdicts.
 
+The `lab` column of these tables holds a `Source.key`, which also names the notebook if the lab has several.
+
 Every change is one transaction, so it is applied either completely or not at all, even if the process is killed.
 Database failures are reported as a `GradebookError` with a one-line message.
 """
@@ -10,7 +12,7 @@ import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -21,6 +23,7 @@ from sqlalchemy import (
     JSON,
     Boolean,
     Column,
+    ColumnElement,
     DateTime,
     Float,
     Integer,
@@ -30,6 +33,7 @@ from sqlalchemy import (
     Text,
     create_engine,
     event,
+    func,
     select,
 )
 from sqlalchemy.engine import Connection, Engine, make_url
@@ -37,6 +41,7 @@ from sqlalchemy.exc import DatabaseError, SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from autograder.grading.course import Course
+from autograder.jobs import TEST_SUFFIX
 from ds101.errors import Ds101Error
 from ds101.labs.checks_version import FIRST_VERSION
 
@@ -147,9 +152,14 @@ class Gradebook:
             yield session
 
     def graded(self, lab: str, student: str | None = None) -> dict[str, RecordedSubmission]:
-        """Return a lab's recorded results by student, omitting submissions that were removed with nbgrader."""
+        """Return the recorded results by student, omitting submissions that were removed with nbgrader.
+
+        Args:
+            lab: The name of a lab, for the results of all its notebooks together, or the key of one notebook.
+            student: The only student to read. By default, all students are read.
+        """
         with database_errors(self.course.db_url), self.engine.connect() as connection:
-            return {recorded.student: recorded for recorded in _read_submissions(connection, lab, student)}
+            return read_results(connection, lab, student)
 
     def close(self) -> None:
         self.engine.dispose()
@@ -173,6 +183,21 @@ def open_gradebook(course: Course) -> Iterator[Gradebook]:
         yield book
     finally:
         book.close()
+
+
+def read_results(connection: Connection, lab: str, student: str | None = None) -> dict[str, RecordedSubmission]:
+    """Do what `Gradebook.graded` does, within the caller's transaction."""
+    keys = connection.scalars(select(SUBMISSIONS.c.lab).where(of_lab(SUBMISSIONS, lab)).distinct())
+    parts: dict[str, dict[str, RecordedSubmission]] = {}
+    for key in sorted(keys):
+        for recorded in _read_submissions(connection, key, student):
+            parts.setdefault(recorded.student, {})[key[len(lab) + 1 :]] = recorded
+    return {name: by_notebook.get("") or _combine(name, by_notebook) for name, by_notebook in parts.items()}
+
+
+def of_lab(table: Table, lab: str) -> ColumnElement[bool]:
+    """Return the condition for the rows of all notebooks of a lab. LIKE would ignore case in SQLite."""
+    return (table.c.lab == lab) | (func.substr(table.c.lab, 1, len(lab) + 1) == f"{lab}/")
 
 
 def upsert(session: Session, table: Table, row: dict[str, Any]) -> None:
@@ -235,6 +260,26 @@ def _engine(db_url: str) -> Engine:
     return engine
 
 
+def _combine(student: str, by_notebook: dict[str, RecordedSubmission]) -> RecordedSubmission:
+    """Combine the results of a student's notebooks. Cells and ordinary tests get their notebook's name as a prefix."""
+    parts, grades = by_notebook.values(), {}
+    for notebook, part in by_notebook.items():
+        for name, grade in part.grades.items():
+            verdicts = tuple(
+                (f"{notebook}/{title}" if title.endswith(TEST_SUFFIX) else title, verdict)
+                for title, verdict in grade.verdicts
+            )
+            grades[f"{notebook}/{name}"] = replace(grade, grade_id=f"{notebook}/{name}", verdicts=verdicts)
+    return RecordedSubmission(
+        student,
+        " ".join(part.digest for part in parts) if all(part.digest for part in parts) else "",
+        " ".join(dict.fromkeys(part.refused for part in parts)) if all(part.refused for part in parts) else "",
+        tuple(dict.fromkeys(note for part in parts for note in part.notes)),
+        sum(part.seconds for part in parts),
+        grades,
+    )
+
+
 def _read_submissions(connection: Connection, lab: str, student: str | None) -> Iterator[RecordedSubmission]:
     def rows_of(table: Table, *conditions: Any) -> Any:
         where = [table.c.lab == lab, *conditions] + ([table.c.student == student] if student is not None else [])
@@ -252,7 +297,7 @@ def _read_submissions(connection: Connection, lab: str, student: str | None) -> 
             tuple((title, verdict) for title, verdict in row.verdicts), row.reason, row.seed, row.size, row.alone,
             weights, checks, *releases.get((row.student, row.grade_id, checks), (FIRST_VERSION, "")),
         )  # fmt: skip
-    submitters = select(SubmittedAssignment.student_id).join(Assignment).where(Assignment.name == lab)
+    submitters = select(SubmittedAssignment.student_id).join(Assignment).where(Assignment.name == lab.partition("/")[0])
     for row in rows_of(SUBMISSIONS, SUBMISSIONS.c.student.in_(submitters)):
         yield RecordedSubmission(
             row.student, row.digest, row.refused, tuple(row.notes), row.seconds, grades.get(row.student, {})

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from sqlalchemy import select
 
-from autograder.grading.gradebook import SUBMISSIONS
+from autograder.grading.gradebook import SUBMISSIONS, of_lab
 from autograder.grading.identity import Directory, GroupCopy
 from autograder.grading.moving import copy_submission, delete_grades, set_aside, submitted_entries
 from autograder.grading.submission_files import read_submission
@@ -45,7 +45,7 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
         set_aside(course, student, lab)
         session.delete(copy)
         if student in sources:  # An empty digest withholds the old grade until the new files have been graded.
-            conditions = (SUBMISSIONS.c.lab == lab, SUBMISSIONS.c.student == student)
+            conditions = (of_lab(SUBMISSIONS, lab), SUBMISSIONS.c.student == student)
             session.execute(SUBMISSIONS.update().where(*conditions).values(digest=""))
         else:
             delete_grades(directory, lab, student)
@@ -60,4 +60,6 @@ def _digest(directory: Directory, lab: str, student: str) -> str:
     """Return a hash of a submission's files, followed by its time."""
     course = directory.course
     submitted = read_submission(course.folder("submitted"), student, lab, list(course.directory.ignore), course.labs())
+    if len(course.notebook_names(lab)) > 1:  # The digest covers only one notebook, but all other files.
+        submitted.files |= submitted.notebooks
     return f"{submitted.digest} {submitted.timestamp}"

@@ -11,11 +11,10 @@ from collections import defaultdict
 from collections.abc import Mapping
 
 from nbgrader.api import Comment, Grade
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from autograder.grading.course import Course
-from autograder.grading.gradebook import SUBMISSIONS
+from autograder.grading.gradebook import read_results
 from autograder.grading.groups import partners_in
 from autograder.grading.identity import SharedEntry, open_directory
 from autograder.grading.nbgrader_scores import submissions_of
@@ -31,15 +30,16 @@ def share_grades(course: Course, lab: str) -> list[str]:
     problems = []
     with open_directory(course) as directory:
         session, partners = directory.session, partners_in(directory, lab)
-        query = select(SUBMISSIONS.c.student, SUBMISSIONS.c.digest).where(SUBMISSIONS.c.lab == lab)
-        digests = {student: digest for student, digest in session.execute(query) if digest and student in partners}
+        results = read_results(session.connection(), lab) if partners else {}
+        digests = {name: result.digest for name, result in results.items() if result.digest and name in partners}
         entries: dict[tuple[tuple[str, ...], str, str, str], dict[str, Grade | Comment]] = defaultdict(dict)
         for submission in submissions_of(session, lab):
             student = submission.student_id
             for notebook in submission.notebooks if student in digests else ():
+                prefix = f"{notebook.name}/" if len(submission.notebooks) > 1 else ""
                 for row in (*notebook.grades, *notebook.comments):
                     kind = "grades" if isinstance(row, Grade) else "comments"
-                    entries[partners[student], digests[student], kind, row.cell.name][student] = row
+                    entries[partners[student], digests[student], kind, prefix + row.cell.name][student] = row
         for (_, _, kind, cell), rows in entries.items():
             if len(rows) > 1 and not _merge(session, rows):
                 problems.append(

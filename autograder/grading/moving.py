@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 
 from autograder.grading.course import Course
-from autograder.grading.gradebook import METADATA
+from autograder.grading.gradebook import METADATA, of_lab
 from autograder.grading.identity import Directory
 from autograder.grading.names import mentions_lab
 from autograder.grading.nbgrader_scores import submissions_of
@@ -67,8 +67,8 @@ def move_submission(directory: Directory, lab: str, source: str, target: str) ->
     for submission in submissions_of(session, lab, source):
         submission.student = directory.students[target]
     for table in PER_SUBMISSION:
-        session.execute(table.delete().where(table.c.lab == lab, table.c.student == target))
-        session.execute(table.update().where(table.c.lab == lab, table.c.student == source).values(student=target))
+        session.execute(table.delete().where(of_lab(table, lab), table.c.student == target))
+        session.execute(table.update().where(of_lab(table, lab), table.c.student == source).values(student=target))
 
 
 def copy_submission(course: Course, lab: str, source: str, target: str) -> None:
@@ -94,7 +94,7 @@ def delete_grades(directory: Directory, lab: str, student: str) -> None:
                 session.delete(row)
         session.delete(submission)
     for table in PER_SUBMISSION:
-        session.execute(table.delete().where(table.c.lab == lab, table.c.student == student))
+        session.execute(table.delete().where(of_lab(table, lab), table.c.student == student))
     for step in ("autograded", "feedback"):
         shutil.rmtree(directory.course.folder(step) / student / lab, ignore_errors=True)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Iterable
 
 MAX_ID_BYTES = 100  # The gradebook allows 128, and a number may be appended.
 UNSAFE_IN_ID = re.compile(r'[<>"/\\]')  # Formgrader puts IDs into HTML and JavaScript without escaping them.
@@ -26,6 +27,24 @@ def mentions_lab(name: str, lab: str) -> bool:
         return name.casefold().startswith(lab.casefold())
     kind, number = numbered.groups()
     return bool(re.search(rf"(?<![^\W\d_]){kind}[\s_-]*0*{number}(?!\d)", name.casefold()))
+
+
+def named_notebook(path: str, notebook_names: Iterable[str]) -> str:
+    """Return the name of the notebook that a file is named after, or "". The longest matching name wins.
+
+    >>> files = ("ps1/Part_1 (2).ipynb", "part-1b.ipynb", "part-10.ipynb")
+    >>> [named_notebook(file, ["part-1", "part-1b"]) for file in files]
+    ['part-1', 'part-1b', '']
+    """
+    file = path.rpartition("/")[2]
+    matches = [name for name in notebook_names if file == f"{name}.ipynb" or _words(name) in _words(file)]
+    return max(matches, key=lambda name: (file == f"{name}.ipynb", len(_words(name))), default="")
+
+
+def _words(name: str) -> str:
+    """Return the words and numbers of a name, each between spaces."""
+    words = re.findall(r"[^\W\d_]+|\d+", unicodedata.normalize("NFKC", name).casefold())
+    return f" {' '.join(word.lstrip('0') or '0' for word in words)} "
 
 
 def is_lab_title(title: str, lab: str) -> bool:

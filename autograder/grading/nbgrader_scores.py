@@ -73,10 +73,10 @@ def submitted_notebook(session: Session, source: Source, student: str, timestamp
         session.add(submission)
         session.flush()
     submission.timestamp = timestamp
-    notebook = session.scalars(
-        select(Notebook).where(Notebook.assignment_id == assignment.id, Notebook.name == source.notebook_name)
-    ).one()
-    return _ensure_rows(session, submission, notebook)
+    # The grades of the other notebooks start out as held, so the total is not final until all have been graded.
+    query = select(Notebook).where(Notebook.assignment_id == assignment.id, Notebook.name.in_(source.notebook_names))
+    rows = {notebook.name: ensure_rows(session, submission, notebook) for notebook in session.scalars(query).all()}
+    return rows[source.notebook_name]
 
 
 def write_grades(
@@ -101,9 +101,7 @@ def write_grades(
     by_name = {question_grade.grade_id: question_grade for question_grade in question_grades}
     checks = {question.grade_id for question in source.questions}
     cells = _known_cells(written) if written is not None else {}
-    unread = (
-        None if written is None and any(question_grade.points is None for question_grade in by_name.values()) else 0.0
-    )
+    unread = None if written is None else 0.0
     for grade in submitted.grades:
         name = grade.cell.name
         if name in by_name:
@@ -123,7 +121,7 @@ def write_grades(
         comment.auto_comment = database_text(" ".join([*remarks, *hold_reasons.get(name, [])])) or None
 
 
-def _ensure_rows(session: Session, submission: SubmittedAssignment, notebook: Notebook) -> SubmittedNotebook:
+def ensure_rows(session: Session, submission: SubmittedAssignment, notebook: Notebook) -> SubmittedNotebook:
     """Return the submitted notebook, after adding any grade and comment rows that are missing."""
     submitted = next((row for row in submission.notebooks if row.notebook_id == notebook.id), None)
     if submitted is None:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from pathlib import PurePosixPath
 
-from autograder.grading.names import mentions_lab
+from autograder.grading.late_penalty import parse_timestamp
+from autograder.grading.names import mentions_lab, named_notebook
+from autograder.grading.notebook_matching import match_notebooks
 from autograder.grading.recovery import collapse_whitespace
 from autograder.grading.source import Source
 from autograder.grading.submission_files import Submitted
@@ -12,7 +15,36 @@ from autograder.notebooks.parse import UnreadableNotebook, read_notebook
 
 
 def choose_notebook(submitted: Submitted, source: Source) -> None:
-    """Set `submitted.notebook` and its timestamp, and add notes about the notebooks that were not chosen.
+    """Set `submitted.notebook` and its timestamp, and add notes about the notebooks that were not chosen."""
+    if source.parts and submitted.notebooks:
+        _choose_part(submitted, source)
+    else:
+        _choose_copy(submitted, source)
+
+
+def _choose_part(submitted: Submitted, source: Source) -> None:
+    """Choose the file for one of a lab's several notebooks. They share one timestamp, which is the latest."""
+    name, timestamps = source.notebook_name, []
+    for path in submitted.notebooks:
+        submitted.choose(path)
+        timestamps.append(submitted.timestamp)
+    matches = match_notebooks(submitted.notebooks, source)
+    unknown = ", ".join([_display_path(path, source) for path in sorted(matches) if not matches[path]][:3])
+    submitted.notebooks = {path: submitted.notebooks[path] for path in matches if name in matches[path]}
+    submitted.choose(next(iter(submitted.notebooks), ""))
+    _choose_copy(submitted, source)
+    submitted.timestamp = max(timestamps, key=lambda text: parse_timestamp(text) or datetime.min)
+    hint = f" The work may be in {unknown}." if unknown else ""
+    if not submitted.notebooks:
+        submitted.reason = submitted.reason or f"The submission has no {name}.ipynb.{hint}"
+    elif unknown and submitted.notebook and _count_edited_cells(submitted.notebook, source) == 0:
+        submitted.notebook, submitted.reason = None, f"Nothing was written in {name}.ipynb.{hint}"
+    elif unknown:
+        submitted.notes.append(f"Not graded, because it matches no notebook of the lab: {unknown}.")
+
+
+def _choose_copy(submitted: Submitted, source: Source) -> None:
+    """Choose among the copies of one notebook.
 
     Among the notebooks that contain work, the one with the lab's exact name is preferred, then those outside zip
     files, then those whose name mentions the lab, then the one with the most edited cells. If the work may be in a
@@ -26,6 +58,8 @@ def choose_notebook(submitted: Submitted, source: Source) -> None:
     edited = {path: count or 0 for path, count in counts.items()}
 
     def names_lab(path: str) -> bool:
+        if source.parts:
+            return named_notebook(path, source.parts) == source.notebook_name
         return mentions_lab(PurePosixPath(path).name, source.lab)
 
     def preference(path: str) -> tuple[int, ...]:

@@ -28,9 +28,9 @@ def write_page(template: str, path: Path, **values: Any) -> Path:
     return path
 
 
-def graded_notebooks(course: Course, lab: str) -> Iterator[tuple[str, NotebookNode]]:
-    """Yield each student's graded notebook without its outputs. A notebook that cannot be read has no cells."""
-    for path in sorted(course.folder("autograded").glob("*/" + escape(f"{lab}/{course.notebook_name(lab)}.ipynb"))):
+def graded_notebooks(course: Course, lab: str, name: str) -> Iterator[tuple[str, NotebookNode]]:
+    """Yield each student's graded notebook of this name, without outputs. An unreadable notebook has no cells."""
+    for path in sorted(course.folder("autograded").glob("*/" + escape(f"{lab}/{name}.ipynb"))):
         try:
             content = without_outputs(path.read_bytes())
         except OSError:

@@ -121,7 +121,7 @@ def submission_of(source: Source, student: str) -> Submitted:
 
 def _files(source: Source, student_files: dict[str, bytes]) -> tuple[tuple[str, bytes], ...]:
     """Merge the student's files with the lab's, leaving out those whose paths conflict."""
-    reserved = (*source.files, f"{source.notebook_name}.html")  # The last one is the feedback page.
+    reserved = (*source.files, *(f"{name}.html" for name in source.notebook_names))  # These are the feedback pages.
     compatible = {
         name: content
         for name, content in student_files.items()
@@ -139,7 +139,9 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     for cell in notebook.cells:
         if name_of(cell) not in source.released_cells:  # for example, a cell that was renamed after the release
             cell.metadata.pop("nbgrader", None)
-    embed_images(notebook, submitted.files)
+    # Embedding an image rewrites its link, so the lab's own text waits until it has been compared with the release.
+    files, provided = submitted.files | source.files, {cell.source for cell in released.cells}
+    embed_images(NotebookNode(cells=[cell for cell in notebook.cells if cell.source not in provided]), files)
     moved = recover_code(notebook, released)
     review_reasons = gather_answers(notebook, released, submitted.files.keys() - source.files.keys())
     moved += [name for name, reason in review_reasons.items() if reason == MOVED]
@@ -152,6 +154,8 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
         name = cell.metadata.get("nbgrader", {}).get("grade_id")
         if name and cell.metadata.nbgrader.get("locked"):
             cell.source = source.released_cells[name].source
+    prompts = (cell for cell in notebook.cells if not cell.metadata.get("nbgrader", {}).get("solution"))
+    embed_images(NotebookNode(cells=[cell for cell in prompts if cell.source in provided]), files)
     return notebook, notes, review_reasons
 
 

@@ -10,9 +10,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-import nbformat
 from nbformat import NotebookNode
-from nbgrader.preprocessors import NbGraderPreprocessor, SaveAutoGrades
+from nbgrader.preprocessors import NbGraderPreprocessor
 from nbgrader.utils import compute_checksum
 
 from autograder.grading.course import Course
@@ -20,12 +19,11 @@ from autograder.grading.deadlines import read_deadlines
 from autograder.grading.folders import neutralize_markup
 from autograder.grading.gradebook import open_gradebook
 from autograder.grading.prepare import Prepared, prepare, submission_of
-from autograder.grading.questions import questions_of
 from autograder.grading.record import Recorder
 from autograder.grading.register import register
 from autograder.grading.run import same_seeds
 from autograder.grading.score_validation import apply_review_reasons, validate_score
-from autograder.grading.source import Source, open_source
+from autograder.grading.source import Source, open_sources
 from autograder.jobs import Question, QuestionGrade, Result, needs_manual_review
 from autograder.judge.cell_tests import grade_test
 from autograder.notebooks.graded import insert_reports, note_version
@@ -40,23 +38,17 @@ class SaveJudgedGrades(NbGraderPreprocessor):
     def preprocess(self, nb: NotebookNode, resources: dict[str, Any]) -> tuple[NotebookNode, dict[str, Any]]:
         names = resources["nbgrader"]
         course = Course.of(self.config)
-        if _is_multipart_without_checks(course, names["assignment"]):
-            nb, resources = SaveAutoGrades(parent=self).preprocess(nb, resources)
-            source_folder = course.folder("source") / names["assignment"]
-            provided = {path.relative_to(source_folder).as_posix() for path in source_folder.rglob("*")}
-            neutralize_markup(Path(resources["metadata"]["path"]), provided)
+        if names["notebook"] not in course.notebook_names(names["assignment"]):  # a notebook without graded cells
             sanitize_text_cells(nb)
             return nb, resources
-        if course.notebook_name(names["assignment"]) != names["notebook"]:  # a notebook without graded cells
-            sanitize_text_cells(nb)
-            return nb, resources
-        with open_source(course, names["assignment"]) as source, open_gradebook(course) as book:
+        with open_sources(course, names["assignment"]) as sources, open_gradebook(course) as book:
+            source = next(source for source in sources if source.notebook_name == names["notebook"])
             for message in register(source, book):
                 self.log.warning(message)
             recorder = Recorder(source, book, read_deadlines(course))
             student = names["student"]
             submitted = submission_of(source, student)
-            before = book.graded(source.lab, student).get(student)
+            before = book.graded(source.key, student).get(student)
             same = before is not None and before.digest == submitted.digest
             grades = _judge(nb, source, same_seeds(source.questions, before) if same else source.questions)
             prepared = prepare(source, student, submitted)  # nbgrader does not look for work in other cells.
@@ -67,13 +59,6 @@ class SaveJudgedGrades(NbGraderPreprocessor):
                 recorder.store_submission(session, student, submitted.digest, notes=submitted.notes)
             neutralize_markup(Path(resources["metadata"]["path"]), source.files)
             return _prepare_for_display(nb, source, grades), resources
-
-
-def _is_multipart_without_checks(course: Course, lab: str) -> bool:
-    """Return whether an assignment has several notebooks and only ordinary tests, which nbgrader scores by itself."""
-    paths = [course.folder("source") / lab / f"{name}.ipynb" for name in course.notebook_names(lab)]
-    cells = (cell for path in paths for cell in nbformat.read(path, as_version=4).cells)
-    return len(paths) > 1 and all(question.is_test for question in questions_of(cells, lab, b""))
 
 
 def _judge(nb: NotebookNode, source: Source, questions: tuple[Question, ...]) -> tuple[QuestionGrade, ...]:

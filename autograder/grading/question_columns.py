@@ -12,33 +12,36 @@ from autograder.grading.gradebook import RecordedSubmission
 from autograder.grading.identity import Directory
 from autograder.grading.lms_tables import Table
 from autograder.grading.nbgrader_scores import submissions_of
-from autograder.grading.source import open_source
+from autograder.grading.source import open_sources
 
 
 def with_questions(table: Table, directory: Directory, lab: str, recorded: Mapping[str, RecordedSubmission]) -> Table:
     """Append a column for each of a lab's graded cells to a table whose first column is the student ID."""
     header, rows = table
-    maximums = _maximums(directory, lab)
+    columns = _columns(directory, lab)
     points = {
         submission.student_id: {
-            grade.name: _format_grade(grade) for notebook in submission.notebooks for grade in notebook.grades
+            grade.cell_id: _format_grade(grade) for notebook in submission.notebooks for grade in notebook.grades
         }
         for submission in submissions_of(directory.session, lab)
         # `collect` clears the digest when it replaces the submission that was graded.
         if submission.student_id not in recorded or recorded[submission.student_id].digest
     }
-    titles = [f"{short_name(lab)}:{name} (max {maximum:g})" for name, maximum in maximums.items()]
-    return header + titles, [row + [points.get(row[0], {}).get(name, "") for name in maximums] for row in rows]
+    cells = [[points.get(row[0], {}).get(cell, "") for cell in columns] for row in rows]
+    return [*header, *columns.values()], [row + more for row, more in zip(rows, cells, strict=True)]
 
 
-def _maximums(directory: Directory, lab: str) -> dict[str, float]:
-    """Return the points of each question in the gradebook, in the order of the notebook, which it does not store."""
+def _columns(directory: Directory, lab: str) -> dict[str, str]:
+    """Return the title of each question by its gradebook ID, in the order of the notebooks, which it does not store."""
     assignment = directory.session.scalars(select(Assignment).where(Assignment.name == lab)).one()
     cells = [cell for notebook in assignment.notebooks for cell in (*notebook.grade_cells, *notebook.task_cells)]
-    with open_source(directory.course, lab) as source:
-        positions = {name: position for position, name in enumerate(source.released_cells)}
-    cells.sort(key=lambda cell: (positions.get(cell.name, len(positions)), cell.name))
-    return {cell.name: cell.max_score for cell in cells}
+    several = len({cell.notebook_id for cell in cells}) > 1
+    labels = {cell.id: f"{cell.notebook.name}/{cell.name}" if several else cell.name for cell in cells}
+    with open_sources(directory.course, lab) as sources:
+        ordered = [source.label(name) for source in sources for name in source.released_cells]
+    positions = {label: position for position, label in enumerate(ordered)}
+    cells.sort(key=lambda cell: (positions.get(labels[cell.id], len(ordered)), labels[cell.id]))
+    return {cell.id: f"{short_name(lab)}:{labels[cell.id]} (max {cell.max_score:g})" for cell in cells}
 
 
 def _format_grade(grade: Grade) -> str:

@@ -41,7 +41,7 @@ from ds101 import __version__
 
 @dataclass(frozen=True)
 class Recorder:
-    """A writer that saves the results of one lab's submissions."""
+    """A writer that saves the results for one notebook of a lab."""
 
     source: Source
     book: Gradebook
@@ -77,7 +77,7 @@ class Recorder:
         grades = tuple(needs_manual_review(question, refused.reason) for question in self.source.questions)
         released = nbformat.writes(self.source.released).encode()
         notebook = graded_notebook(released, b"", grades, refused.reason)
-        self._write_files(refused.student, notebook, {}, refused.timestamp)
+        self._write_files(refused.student, notebook, None, refused.timestamp)
         with self.book.transaction() as session:
             self.write_scores(session, refused.student, refused, None, grades)
             self.store_verdicts(session, refused.student, grades)
@@ -113,7 +113,7 @@ class Recorder:
 
         Call this before `store_submission`, because the previous digest shows whether the submission has changed.
         """
-        conditions = (SUBMISSIONS.c.lab == self.source.lab, SUBMISSIONS.c.student == student)
+        conditions = (SUBMISSIONS.c.lab == self.source.key, SUBMISSIONS.c.student == student)
         same = session.scalar(select(SUBMISSIONS.c.digest).where(*conditions)) == submission.digest
         submitted = submitted_notebook(session, self.source, student, parse_timestamp(submission.timestamp))
         review_reasons = submission.review_reasons if isinstance(submission, Prepared) else {}
@@ -126,22 +126,22 @@ class Recorder:
         """Store the verdicts and seeds in ds101's own tables, and delete those of questions that were removed."""
         questions = {question.grade_id: question for question in self.source.questions}
         for table in (GRADES, VERSIONS, RELEASES):
-            conditions = (table.c.lab == self.source.lab, table.c.student == student)
+            conditions = (table.c.lab == self.source.key, table.c.student == student)
             session.execute(table.delete().where(*conditions, table.c.grade_id.not_in(questions)))
         for grade in grades:
             upsert(session, GRADES, {
-                "lab": self.source.lab, "student": student, "grade_id": grade.grade_id,
+                "lab": self.source.key, "student": student, "grade_id": grade.grade_id,
                 "question": question_key(questions[grade.grade_id]), "points": grade.points, "most": grade.max_points,
                 "verdicts": [list(pair) for pair in grade.verdicts], "reason": database_text(grade.reason),
                 "seed": grade.seed, "size": grade.size, "alone": alone or not grade.retryable,
             })  # fmt: skip
             upsert(session, VERSIONS, {
-                "lab": self.source.lab, "student": student, "grade_id": grade.grade_id,
+                "lab": self.source.key, "student": student, "grade_id": grade.grade_id,
                 "weights": list(self.source.weights[grade.grade_id].values()),
                 "checks": self.source.fingerprints[grade.grade_id],
             })  # fmt: skip
             upsert(session, RELEASES, {
-                "lab": self.source.lab, "student": student, "grade_id": grade.grade_id,
+                "lab": self.source.key, "student": student, "grade_id": grade.grade_id,
                 "checks": self.source.fingerprints[grade.grade_id],
                 "checks_version": self.source.checks_version, "ds101_version": __version__,
             })  # fmt: skip
@@ -157,7 +157,7 @@ class Recorder:
         seconds: float = 0.0,
     ) -> None:
         upsert(session, SUBMISSIONS, {
-            "lab": self.source.lab, "student": student, "digest": digest, "refused": database_text(refused),
+            "lab": self.source.key, "student": student, "digest": digest, "refused": database_text(refused),
             "notes": [database_text(note) for note in notes], "seconds": seconds, "recorded": now(),
         })  # fmt: skip
 
@@ -175,12 +175,19 @@ class Recorder:
         except (OSError, nbformat.reader.NotJSONError):
             return None
 
-    def _write_files(self, student: str, notebook: NotebookNode, files: dict[str, bytes], timestamp: str) -> None:
-        path = self._notebook_of(student)
+    def _write_files(
+        self, student: str, notebook: NotebookNode, other_files: dict[str, bytes] | None, timestamp: str
+    ) -> None:
+        """Write a graded notebook, and the files that it ran with if it ran. The lab's other notebooks are kept."""
+        path, files = self._notebook_of(student), dict(other_files or {})
+        keep = {f"{name}.ipynb" for name in self.source.parts}
+        if keep and other_files is None:  # Another notebook may have run, and may show these files.
+            others = (file for file in path.parent.rglob("*") if file.suffix != ".ipynb" and file.name != TIMESTAMP)
+            keep |= {file.relative_to(path.parent).as_posix() for file in others}
         if moment := parse_timestamp(timestamp):  # Convert to UTC, because nbgrader misreads other time zones.
             files[TIMESTAMP] = f"{moment} UTC\n".encode()
         files[path.name] = nbformat.writes(notebook).encode()
         course = self.source.course
         converter = Autograde(coursedir=course.directory, config=course.config)
-        write_folder(path.parent, files, int(str(converter.permissions), 8))
+        write_folder(path.parent, files, int(str(converter.permissions), 8), keep)
         neutralize_markup(path.parent, self.source.files)

@@ -10,10 +10,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from nbformat import NotebookNode
-from nbgrader.api import Assignment, BaseCell, Comment, Grade, InvalidEntry, Notebook, SourceCell, SubmittedNotebook
+from nbgrader.api import Assignment, BaseCell, InvalidEntry, Notebook, SourceCell
 from sqlalchemy import create_engine, select
 from sqlalchemy.orm import Session
 
+from autograder.grading.cell_archive import archive_cell, restore_cell
 from autograder.grading.edits import MIN_OVERLAP, name_of, word_similarity
 from autograder.grading.gradebook import (
     ARCHIVE,
@@ -22,15 +23,14 @@ from autograder.grading.gradebook import (
     GradebookError,
     database_errors,
     format_database_error,
-    upsert,
 )
+from autograder.grading.notebook_changes import former_notebooks, update_notebooks
 from autograder.grading.pages import graded_notebooks
 from autograder.grading.source import Source
 
 # The columns of each cell, by its nbgrader class and its name. One notebook cell has up to three such rows.
 Cells = dict[tuple[Any, str], dict[str, Any]]
 COLUMNS = ("cell_type", "max_score", "locked", "source", "checksum")
-MANUAL = {Grade: ("manual_score", "extra_credit"), Comment: ("manual_comment",)}
 
 
 def register(source: Source, book: Gradebook) -> list[str]:
@@ -44,26 +44,27 @@ def register(source: Source, book: Gradebook) -> list[str]:
     """
     wanted, db_url = _current_cells(source), source.course.db_url
     with book.transaction() as session:
+        messages = list(update_notebooks(session, source))
         notebook = _notebook(session, source)
-        if notebook is not None:
-            notebook.name = source.notebook_name
         if notebook is not None and _describe(notebook) == wanted:
-            return []
+            return messages
         if notebook is not None and notebook.submissions:
-            return list(_update(session, source, notebook, wanted))
+            return [*messages, *_update(session, source, notebook, wanted)]
     with database_errors(db_url):
         try:
             source.register(db_url)
         except InvalidEntry as error:
             raise GradebookError(format_database_error(db_url, str(error))) from error
-    return []
+    return messages
 
 
 def has_other_points(source: Source, book: Gradebook) -> bool:
     """Return whether the gradebook and the lab differ in their cells or points."""
     with book.transaction() as session:
         notebook = _notebook(session, source)
-        return notebook is None or _points(_describe(notebook)) != _points(_current_cells(source))
+        if notebook is None or any(row is not notebook for row in former_notebooks(notebook.assignment, source)):
+            return True
+        return _points(_describe(notebook)) != _points(_current_cells(source))
 
 
 def _points(cells: Cells) -> dict[tuple[Any, str], float | None]:
@@ -73,7 +74,8 @@ def _points(cells: Cells) -> dict[tuple[Any, str], float | None]:
 def _notebook(session: Session, source: Source) -> Any:
     """Return the row of a lab's notebook. If the lab has only one, it may still have the notebook's former name."""
     rows = session.scalars(select(Notebook).join(Assignment).where(Assignment.name == source.lab)).all()
-    return next((row for row in rows if len(rows) == 1 or row.name == source.notebook_name), None)
+    is_only = len(rows) == len(source.notebook_names) == 1
+    return next((row for row in rows if is_only or row.name == source.notebook_name), None)
 
 
 def _rows(notebook: Any) -> dict[tuple[Any, str], Any]:
@@ -92,35 +94,35 @@ def _current_cells(source: Source) -> Cells:
     engine = create_engine(source.db_url)
     try:
         with Session(engine) as session:
-            return _describe(_notebook(session, source))
+            return _describe(session.scalars(select(Notebook)).one())
     finally:
         engine.dispose()
 
 
 def _update(session: Session, source: Source, notebook: Any, wanted: Cells) -> Iterator[str]:
     """Change the cells of a lab that has submissions, within the caller's transaction."""
-    lab, rows = source.lab, _rows(notebook)
+    key, rows = source.key, _rows(notebook)
     if rows.keys() != wanted.keys():
         # The graded notebooks contain the old cells. Clearing the stored question forces a regrade.
-        session.execute(GRADES.update().where(GRADES.c.lab == lab).values(question=[]))
+        session.execute(GRADES.update().where(GRADES.c.lab == key).values(question=[]))
     before, after = {name for _, name in rows}, {name for _, name in wanted}
-    returning = set(session.scalars(select(ARCHIVE.c.cell).where(ARCHIVE.c.lab == lab)))
+    returning = set(session.scalars(select(ARCHIVE.c.cell).where(ARCHIVE.c.lab == key)))
     for old, new in _renamed(source, before - after, after - before - returning).items():
-        for kind, name in [key for key in rows if key[1] == old]:
+        for kind, name in [cell for cell in rows if cell[1] == old]:
             rows[kind, new] = rows.pop((kind, name))
             rows[kind, new].name = new
-        yield f"The cell {old} is now called {new}. Its grades and comments were kept."
+        yield f"The cell {source.label(old)} is now called {new}. Its grades and comments were kept."
     archived: dict[str, None] = {}
     for (kind, name), row in rows.items():
         if (kind, name) not in wanted:
-            if isinstance(row, BaseCell) and _archive(session, lab, row):
+            if isinstance(row, BaseCell) and archive_cell(session, key, row):
                 archived[name] = None
             session.delete(row)
     session.flush()
     for name in archived:
         yield (
-            f"The cell {name} was removed. Its manual grades and comments no longer count. They are archived in "
-            "the gradebook, and are restored if the lab has a cell with this name again."
+            f"The cell {source.label(name)} was removed. Its manual grades and comments no longer count. They are "
+            "archived in the gradebook, and are restored if the lab has a cell with this name again."
         )
     for (kind, name), columns in wanted.items():
         row = rows.get((kind, name))
@@ -128,38 +130,16 @@ def _update(session: Session, source: Source, notebook: Any, wanted: Cells) -> I
             session.add(row := kind(name=name, notebook_id=notebook.id, **columns))
             session.flush()
             if kind is not SourceCell:
-                _restore(session, lab, row, notebook.submissions)
+                restore_cell(session, key, row, notebook.submissions)
         elif "max_score" in columns and row.max_score != columns["max_score"]:
             manual = [grade for grade in row.grades if grade.manual_score is not None]
             for grade in manual:
                 grade.needs_manual_grade = True
             review = f" Its manual grades ({len(manual)}) were kept and need review." if manual else ""
-            yield f"The points of {name} changed from {row.max_score:g} to {columns['max_score']:g}.{review}"
+            change = f"from {row.max_score:g} to {columns['max_score']:g}"
+            yield f"The points of {source.label(name)} changed {change}.{review}"
         for column, value in columns.items():
             setattr(row, column, value)
-
-
-def _archive(session: Session, lab: str, cell: Any) -> bool:
-    """Delete a cell's grades and comments, after saving the manual ones. Return whether there were any."""
-    saved = False
-    for entry in (*cell.grades, *cell.comments):
-        manual = {column: getattr(entry, column) for column in MANUAL[type(entry)]}
-        if any(value is not None for value in manual.values()):
-            key = {"lab": lab, "student": entry.student.id, "cell": cell.name, "kind": type(entry).__name__}
-            upsert(session, ARCHIVE, {**key, "manual": manual})
-            saved = True
-        session.delete(entry)
-    return saved
-
-
-def _restore(session: Session, lab: str, cell: Any, submitted: list[SubmittedNotebook]) -> None:
-    """Give each submission a grade or comment for a new cell, with the archived values if there are any."""
-    for kind in {"GradeCell": [Grade], "SolutionCell": [Comment], "TaskCell": [Grade, Comment]}[cell.type]:
-        where = (ARCHIVE.c.lab == lab, ARCHIVE.c.cell == cell.name, ARCHIVE.c.kind == kind.__name__)
-        archived = {row.student: row.manual for row in session.execute(select(ARCHIVE).where(*where))}
-        for notebook in submitted:
-            session.add(kind(cell_id=cell.id, notebook_id=notebook.id, **archived.get(notebook.student.id, {})))
-        session.execute(ARCHIVE.delete().where(*where))
 
 
 def _renamed(source: Source, removed: set[str], added: set[str]) -> dict[str, str]:
@@ -168,7 +148,7 @@ def _renamed(source: Source, removed: set[str], added: set[str]) -> dict[str, st
         return {}
     current = {name: content for name, content in _contents(source.released) if name in added}
     scores: dict[tuple[str, str], float] = {}
-    for _, notebook in graded_notebooks(source.course, source.lab):
+    for _, notebook in graded_notebooks(source.course, source.lab, source.notebook_name):
         for old, (role, text) in _contents(notebook):
             for new, (new_role, new_text) in current.items():
                 if old in removed and role == new_role:

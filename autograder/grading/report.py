@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -51,10 +51,7 @@ def write_report(course: Course, name: str, output: Path | None) -> Path:
             waiting = [row.student_id for row in submissions if row.needs_manual_grade]
     if not graded:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
-    released = released_notebook(course, lab)
-    # Both forms, so that n-grams that span two provided cells are excluded whether or not cell IDs survived.
-    provided = "\n".join([_code(released), *(cell.source for cell in released.cells if cell.cell_type == "code")])
-    code = {student: _code(notebook) for student, notebook in graded_notebooks(course, lab) if student in graded}
+    provided, code = _solutions(course, lab, graded)
     partners = read_partners(course, lab)
     # A group is compared as one author, so that its members are not reported for having the same code.
     authors = {partners.get(student, (student,)) for student in code}
@@ -74,6 +71,19 @@ def write_report(course: Course, name: str, output: Path | None) -> Path:
         count=len(graded),
         versions=students_by_version(graded),
     )
+
+
+def _solutions(course: Course, lab: str, students: Container[str]) -> tuple[str, dict[str, str]]:
+    """Return the code that the lab provides and the code of each student, from all notebooks together."""
+    provided: list[str] = []
+    code: dict[str, list[str]] = {}
+    for name in course.notebook_names(lab):
+        released = released_notebook(course, lab, name)
+        # Both forms, so that n-grams that span two provided cells are excluded whether or not cell IDs survived.
+        provided += [_code(released), *(cell.source for cell in released.cells if cell.cell_type == "code")]
+        for student, notebook in graded_notebooks(course, lab, name):
+            code.setdefault(student, []).append(_code(notebook))
+    return "\n".join(provided), {student: "\n".join(parts) for student, parts in code.items() if student in students}
 
 
 def _histogram(scores: Mapping[str, tuple[float, float]]) -> Iterator[Bar]:

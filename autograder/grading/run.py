@@ -47,7 +47,7 @@ class Tally:
 
 @dataclass
 class GradingBatch:
-    """One grading run over some of a lab's submissions."""
+    """One grading run over some of the submissions for one notebook of a lab."""
 
     recorder: Recorder
     sink: Sink
@@ -88,6 +88,11 @@ class GradingBatch:
                 self.recorder.correct_timestamp(before, submitted)
                 self._resume(before)
                 continue
+            is_partial = self.only and before and before.digest == submitted.digest and self._is_done(before)
+            if is_partial and not any(map(self._is_chosen, source.questions)):
+                self.tally.already_graded += 1  # The questions are in another notebook.
+                self.on_progress(self.tally)
+                continue
             match prepare(source, student, submitted):
                 case Refused(grader_fault=True):
                     self.tally.retries[student] = ()
@@ -98,9 +103,12 @@ class GradingBatch:
                 case Prepared() as prepared:
                     reuse_seeds = self.regrade or (before is not None and before.digest == submitted.digest)
                     questions = same_seeds(prepared.job.questions, before) if reuse_seeds else prepared.job.questions
-                    if self.only and before and before.digest == submitted.digest and self._is_done(before):
-                        questions = tuple(question for question in questions if question.grade_id in self.only)
+                    if is_partial:
+                        questions = tuple(question for question in questions if self._is_chosen(question))
                     yield prepared.with_questions(questions, parallel_questions=self.parallel_questions)
+
+    def _is_chosen(self, question: Question) -> bool:
+        return question.grade_id in self.only or self.recorder.source.label(question.grade_id) in self.only
 
     def _is_done(self, before: RecordedSubmission) -> bool:
         """Return whether a grade can be kept. After a change to the checks, regrading is up to the instructor."""
@@ -136,7 +144,7 @@ class GradingBatch:
                 self.tally.refused += 1
             self.on_progress(self.tally)
             return
-        before = self.recorder.book.graded(self.recorder.source.lab, student).get(student)
+        before = self.recorder.book.graded(self.recorder.source.key, student).get(student)
         same = before is not None and before.digest == prepared.digest
         questions = same_seeds(prepared.job.questions, before) if same or self.regrade else prepared.job.questions
         if names and (same or self.regrade):

@@ -13,6 +13,7 @@ from autograder.grading.gradebook import RecordedGrade, RecordedSubmission
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.prepare import Prepared, Refused
 from autograder.grading.record import Recorder
+from autograder.grading.source import Source
 from autograder.jobs import QuestionGrade, Result, needs_manual_review
 from ds101.labs.specification import display_name_of
 
@@ -60,7 +61,7 @@ class StagedResults:
 
     def differences(self, before: dict[str, RecordedSubmission]) -> Iterator[Difference]:
         """Yield what writing these results would change, by student."""
-        return differences(self.recorder.source.lab, before, self.grades)
+        return differences(self.recorder.source, before, self.grades)
 
     def write(self) -> None:
         """Record all results in the order in which they arrived."""
@@ -87,7 +88,9 @@ class StagedResults:
 
 
 def differences(
-    lab: str, before: Mapping[str, RecordedSubmission], after: Mapping[str, Mapping[str, QuestionGrade | RecordedGrade]]
+    source: Source,
+    before: Mapping[str, RecordedSubmission],
+    after: Mapping[str, Mapping[str, QuestionGrade | RecordedGrade]],
 ) -> Iterator[Difference]:
     """Yield each grade whose points or verdicts differ, by student."""
     for student, grades in sorted(after.items()):
@@ -95,7 +98,11 @@ def differences(
             old = before[student].grades.get(name) if student in before else None
             if old is None or (old.points, old.verdicts) != (grade.points, grade.verdicts):
                 yield Difference(
-                    student, name, old.points if old else None, grade.points, _format_change(lab, old, grade)
+                    student,
+                    source.label(name),
+                    old.points if old else None,
+                    grade.points,
+                    _format_change(source.lab, old, grade),
                 )
 
 

@@ -1,5 +1,7 @@
 """Load the instructor's source for one lab, and derive its released form with nbgrader.
 
+A `Source` describes one notebook. A lab with several graded notebooks has one for each, and they are graded in turn.
+
 The nbgrader preprocessors look up a lab's cells in a gradebook. They are given a small temporary one that is built from
 the source, so preparing a submission neither needs nor modifies the course's gradebook.
 """
@@ -9,11 +11,10 @@ from __future__ import annotations
 import ast
 import copy
 import logging
-import shlex
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -26,6 +27,7 @@ from nbgrader.preprocessors import IgnorePattern, LimitOutput
 from nbgrader.utils import find_all_files
 from sqlalchemy import create_engine, select
 from traitlets.config import Config
+from traitlets.utils.importstring import import_item
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.edits import name_of
@@ -44,16 +46,35 @@ Resources = dict[str, Any]
 
 @dataclass(frozen=True)
 class Source:
-    """The source and the released form of a lab, with the means to sanitize its submissions."""
+    """The source and the released form of a lab's notebook, with the means to sanitize its submissions."""
 
     course: Course
     lab: str  # the full name, such as lab01-framing
     notebook: NotebookNode  # includes the solution and the hidden tests
     released: NotebookNode
     files: dict[str, bytes]  # the lab's other files, which replace submitted files of the same name
-    db_url: str  # the temporary gradebook, which contains only this lab
+    db_url: str  # the temporary gradebook, which contains only this notebook
     notebook_name: str  # without .ipynb
     labs: tuple[str, ...]  # the names of all labs in the course
+    parts: Mapping[str, NotebookNode] = field(default_factory=dict)  # all released notebooks, if there are several
+
+    @property
+    def notebook_names(self) -> tuple[str, ...]:
+        """The names of all graded notebooks of the lab."""
+        return tuple(self.parts) or (self.notebook_name,)
+
+    @property
+    def key(self) -> str:
+        """The name of this notebook's results in ds101's tables and in messages, such as ps1/problem1."""
+        return self.key_of(self.notebook_name)
+
+    def key_of(self, notebook_name: str) -> str:
+        """Return the key of one of the lab's notebooks. A lab's only notebook goes by the name of the lab."""
+        return f"{self.lab}/{notebook_name}" if self.parts else self.lab
+
+    def label(self, grade_id: str) -> str:
+        """Return a name for a cell that is unique in the lab."""
+        return f"{self.notebook_name}/{grade_id}" if self.parts else grade_id
 
     @cached_property
     def questions(self) -> tuple[Question, ...]:
@@ -160,51 +181,69 @@ class Source:
 
 
 @contextmanager
-def open_source(course: Course, lab: str) -> Iterator[Source]:
-    """Load a lab's source.
+def open_sources(course: Course, lab: str) -> Iterator[list[Source]]:
+    """Load the source of each graded notebook of a lab, in the order of their names.
 
     Raises:
-        CourseError: The source is missing or invalid.
+        CourseError: A source is missing or invalid.
     """
     folder = course.folder("source") / lab
-    if len(names := course.notebook_names(lab)) > 1:
-        raise CourseError(
-            f"{lab} has {len(names)} graded notebooks ({', '.join(names)}), but ds101 grades one per assignment. "
-            f"Move each to its own folder in {folder.parent.name}/. If none of them calls check(), you can instead "
-            f"run `nbgrader autograde {shlex.quote(lab)}`, which uses the same sandbox."
-        )
     with temporary() as scratch, quiet():
-        db_url = f"sqlite:///{scratch / 'source.db'}"
-        name, labs = course.notebook_name(lab), tuple(course.labs())
-        notebook = _read(folder / f"{name}.ipynb")
-        if (language := notebook.metadata.get("kernelspec", {}).get("language", "python")).lower() != "python":
-            raise CourseError(f"{lab} is written in {language}, but ds101 can only grade Python notebooks.")
         files = {
             path.relative_to(folder).as_posix(): path.read_bytes()
             for path in map(Path, find_all_files(str(folder), [*course.directory.ignore, "*.ipynb"]))
         }
-        unreleased = Source(course, lab, notebook, notebook, files, db_url, name, labs)
-        try:
-            _make_tables(db_url)
-            with Gradebook(db_url, course.course_id) as book:
-                book.update_or_create_assignment(lab, course_id=course.course_id)
-            released = unreleased._run(_generators(course), copy.deepcopy(notebook), db_url)
-        except Exception as error:
-            reason = next(iter(str(error).splitlines()), type(error).__name__)
-            raise CourseError(f"nbgrader cannot generate {lab} from its source: {reason}") from error
-        for cell in filter(is_autograded, released.cells):
-            cell.metadata.nbgrader.locked = True  # nbgrader treats these cells as locked, whatever this field says.
-        source = Source(course, lab, notebook, released, files, db_url, name, labs)
-        _check_points(source)
+        sources = [
+            _load(course, lab, name, files, f"sqlite:///{scratch / f'source{number}.db'}")
+            for number, name in enumerate(course.notebook_names(lab))
+        ]
+        parts = {source.notebook_name: source.released for source in sources}
+        yield [replace(source, parts=parts) for source in sources] if len(sources) > 1 else sources
+
+
+@contextmanager
+def open_source(course: Course, lab: str) -> Iterator[Source]:
+    """Load a lab's source for a command that supports only one notebook.
+
+    Raises:
+        CourseError: The source is missing or invalid, or the lab has several graded notebooks.
+    """
+    if len(names := course.notebook_names(lab)) > 1:
+        raise CourseError(
+            f"{lab} has {len(names)} graded notebooks ({', '.join(names)}), but this command supports only one. Move "
+            f"each to its own folder in {course.folder('source').name}/, or grade the assignment with `ds101 grade`."
+        )
+    with open_sources(course, lab) as (source,):
         yield source
 
 
-def released_notebook(course: Course, lab: str) -> NotebookNode:
+def released_notebook(course: Course, lab: str, name: str = "") -> NotebookNode:
     """Return a lab's released notebook, which is derived from the source if it has not been generated."""
-    if (path := course.folder("release") / lab / f"{course.notebook_name(lab)}.ipynb").is_file():
+    name = name or course.notebook_name(lab)
+    if (path := course.folder("release") / lab / f"{name}.ipynb").is_file():
         return _read(path)
-    with open_source(course, lab) as source:
-        return source.released
+    with open_sources(course, lab) as sources:
+        return next(source.released for source in sources if source.notebook_name == name)
+
+
+def _load(course: Course, lab: str, name: str, files: dict[str, bytes], db_url: str) -> Source:
+    notebook, title = _read(course.folder("source") / lab / f"{name}.ipynb"), lab if name == lab else f"{lab}/{name}"
+    if (language := notebook.metadata.get("kernelspec", {}).get("language", "python")).lower() != "python":
+        raise CourseError(f"{title} is written in {language}, but ds101 can only grade Python notebooks.")
+    unreleased = Source(course, lab, notebook, notebook, files, db_url, name, tuple(course.labs()))
+    try:
+        _make_tables(db_url)
+        with Gradebook(db_url, course.course_id) as book:
+            book.update_or_create_assignment(lab, course_id=course.course_id)
+        released = unreleased._run(_generators(course), copy.deepcopy(notebook), db_url)
+    except Exception as error:
+        reason = next(iter(str(error).splitlines()), type(error).__name__)
+        raise CourseError(f"nbgrader cannot generate {title} from its source: {reason}") from error
+    for cell in filter(is_autograded, released.cells):
+        cell.metadata.nbgrader.locked = True  # nbgrader treats these cells as locked, whatever this field says.
+    source = replace(unreleased, released=released)
+    _check_points(source)
+    return source
 
 
 def _check_points(source: Source) -> None:
@@ -252,7 +291,7 @@ def _generators(course: Course) -> list[Any]:
 
 
 def _instantiate(kind: Any, config: Config) -> Any:
-    return kind(config=config, log=log)
+    return (import_item(kind) if isinstance(kind, str) else kind)(config=config, log=log)
 
 
 def imports_in(source: str) -> list[str]:

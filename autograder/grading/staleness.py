@@ -10,7 +10,7 @@ from autograder.grading.gradebook import Gradebook, RecordedGrade, RecordedSubmi
 from autograder.grading.prepare import submission_of
 from autograder.grading.register import has_other_points
 from autograder.grading.score_validation import question_key
-from autograder.grading.source import Source, open_source
+from autograder.grading.source import Source, open_sources
 from autograder.grading.submission_files import submissions
 from autograder.grading.versions import listed, students_by_version, versions_of
 
@@ -61,16 +61,16 @@ def stale_warnings(course: Course, name: str = "") -> list[str]:
             if not book.graded(lab):
                 continue
             try:
-                with open_source(course, lab) as source:
-                    warnings += warnings_for(source, book)
+                with open_sources(course, lab) as sources:
+                    warnings += [warning for source in sources for warning in warnings_for(source, book)]
             except CourseError as error:
                 warnings.append(f"Warning: the grades of {lab} may be stale. {error}")
     return warnings
 
 
 def warnings_for(source: Source, book: Gradebook) -> list[str]:
-    """Return the warnings about one lab, each with the affected students and the command that updates them."""
-    students, graded = stale_students(source, book), book.graded(source.lab)
+    """Return the warnings about one notebook, each with the affected students and the command that updates them."""
+    students, graded = stale_students(source, book), book.graded(source.key)
     present = set(submissions(source.course.folder("submitted"), source.lab, source.course.labs()))
     mixed = _mixed_versions(source, graded)
     if mixed:
@@ -81,7 +81,7 @@ def warnings_for(source: Source, book: Gradebook) -> list[str]:
 def stale_students(source: Source, book: Gradebook) -> dict[Stale, list[str]]:
     """Return the students whose grades are out of date, by reason."""
     students: dict[Stale, list[str]] = {}
-    graded = book.graded(source.lab)
+    graded = book.graded(source.key)
     present = set(submissions(source.course.folder("submitted"), source.lab, source.course.labs()))
     unregistered = bool(graded) and has_other_points(source, book)
     for student, recorded in graded.items():
@@ -99,7 +99,7 @@ def _mixed_versions(source: Source, graded: dict[str, RecordedSubmission]) -> li
         return []
     groups = "; ".join(f"version {version} for {listed(names)}" for version, names in by_version.items())
     return [
-        f"Warning: {source.lab} mixes grades from different versions of the checks: {groups}. "
+        f"Warning: {source.key} mixes grades from different versions of the checks: {groups}. "
         f"Run `ds101 grade {short_name(source.lab)} --force` to regrade everyone with version {source.checks_version}."
     ]
 
@@ -114,10 +114,10 @@ def _has_other_weights(grade: RecordedGrade, weights: dict[str, int]) -> bool:
 
 
 def _format(source: Source, students: dict[Stale, list[str]], ungraded: list[str]) -> Iterator[str]:
-    lab = source.lab
+    lab = short_name(source.lab)
     for reason, names in students.items():
         label = "possibly stale" if reason is Stale.UNKNOWN else "stale"
-        advice = reason.value.format(lab=short_name(lab), version=source.checks_version)
-        yield f"Warning: {label} grades in {lab} for {listed(names)}: {advice}"
+        advice = reason.value.format(lab=lab, version=source.checks_version)
+        yield f"Warning: {label} grades in {source.key} for {listed(names)}: {advice}"
     if ungraded:
-        yield f"Warning: {lab} has ungraded submissions from {listed(ungraded)}. Run `ds101 grade {short_name(lab)}`."
+        yield f"Warning: {source.key} has ungraded submissions from {listed(ungraded)}. Run `ds101 grade {lab}`."

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from rich.markup import escape
 from rich.table import Table
 from rich.text import Text
 
@@ -18,7 +19,7 @@ INVALID_FOLDER = "Not graded. Rename the folder to plain text of at most 128 byt
 
 def grades_table(source: Source, graded: dict[str, RecordedSubmission], invalid_names: Iterable[str] = ()) -> Table:
     """Return a table with a row for each submission: its points by question, verdicts, and reasons for review."""
-    table = Table(title=source.lab, title_justify="left")
+    table = Table(title=escape(source.key), title_justify="left")
     table.add_column("Student", overflow="fold")
     names = [question.grade_id for question in source.questions]
     for question in source.questions:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from zipfile import ZipFile, ZipInfo
 
 from autograder.grading.archive_names import EntryName
-from autograder.grading.names import is_notebook, mentions_lab
+from autograder.grading.names import is_notebook, mentions_lab, named_notebook
 from autograder.grading.safe_files import MAX_DEPTH
 from autograder.grading.submission_files import MAX_FILE_BYTES, MAX_RAW_NOTEBOOK_BYTES, SKIPPED, TIMESTAMP, ZIP_ERRORS
 
@@ -75,24 +75,28 @@ def fingerprint(entries: Sequence[Entry]) -> str:
     return sha256(ascii(sorted((name.path, info.file_size, info.CRC) for info, name in entries)).encode()).hexdigest()
 
 
-def unpack(archive: ZipFile, entries: Sequence[Entry], folder: Path, lab: str) -> Unpacked:
+def unpack(
+    archive: ZipFile, entries: Sequence[Entry], folder: Path, lab: str, notebooks: Sequence[str] = ()
+) -> Unpacked:
     """Extract a submission into an empty folder.
 
     If a file that may contain the student's work is skipped, the reason is saved in the folder, so that grading holds
-    the submission for review.
+    the submission for review. `notebooks` has the names of the lab's notebooks if there are several.
 
     Raises:
         OSError: The folder cannot be written.
     """
     result, reasons, remaining_bytes = Unpacked([], []), [], MAX_BYTES
-    newest = {_upload_name(name.path): name for _, name in sorted(entries, key=lambda entry: entry.name.attachment)}
+    by_age = sorted(entries, key=lambda entry: entry.name.attachment)
+    newest = {_upload_name(name.path, notebooks): name for _, name in by_age}
     for info, name in sorted(entries, key=lambda entry: not is_notebook(entry.name.path)):
         parts = _safe_parts(name.path)
-        shown, latest = "/".join(parts), newest[_upload_name(name.path)]
+        shown, latest = "/".join(parts), newest[_upload_name(name.path, notebooks)]
         if {TIMESTAMP, SKIPPED} & {part.casefold() for part in parts}:
             result.skipped.append(f"{shown} was ignored, because students cannot set their submission time or status.")
             continue
-        if latest.attachment > name.attachment and is_notebook(shown) and mentions_lab(shown, lab):
+        is_for_lab = named_notebook(shown, notebooks) if notebooks else mentions_lab(shown, lab)
+        if latest.attachment > name.attachment and is_notebook(shown) and is_for_lab:
             result.skipped.append(f"{shown} was ignored, because {printable(latest.path)} was uploaded later.")
             continue
         limit = min(remaining_bytes, MAX_RAW_NOTEBOOK_BYTES if is_notebook(shown) else MAX_FILE_BYTES)
@@ -112,9 +116,14 @@ def unpack(archive: ZipFile, entries: Sequence[Entry], folder: Path, lab: str) -
     return result
 
 
-def _upload_name(path: str) -> str:
-    """Remove the ``-1`` that Canvas adds when a student uploads a file name for the second time."""
-    return re.sub(r"(?<!lab)-\d+(?=\.ipynb$)", "", path.casefold())
+def _upload_name(path: str, notebooks: Sequence[str]) -> str:
+    """Remove the ``-1`` that Canvas adds when a student uploads a file name for the second time.
+
+    >>> [_upload_name(path, ["part-1", "part-2"]) for path in ("part-1.ipynb", "part-2.ipynb", "part-1-2.ipynb")]
+    ['part-1.ipynb', 'part-2.ipynb', 'part-1.ipynb']
+    """
+    stripped = re.sub(r"(?<!lab)-\d+(?=\.ipynb$)", "", path.casefold())
+    return stripped if named_notebook(stripped, notebooks) == named_notebook(path, notebooks) else path.casefold()
 
 
 def _safe_parts(path: str) -> list[str]:

@@ -66,7 +66,7 @@ def older_notebook_warnings(source: Source, graded: Mapping[str, RecordedSubmiss
                 older.append(student)
     if not older and not unknown:
         return []
-    sentences = [f"Warning: version {current} of the checks for {source.lab} may be stricter than what students ran."]
+    sentences = [f"Warning: version {current} of the checks for {source.key} may be stricter than what students ran."]
     if older:
         sentences.append(f"The notebooks from {listed(older)} were released with an older version.")
     if unknown:

@@ -1,12 +1,8 @@
 """Ordinary nbgrader tests, graded in the real sandbox and compared with an unmodified `nbgrader autograde`."""
 
 import io
-import os
 import shutil
-import subprocess
-import sys
 from contextlib import nullcontext
-from pathlib import Path
 from unittest.mock import patch
 
 import nbformat
@@ -14,6 +10,7 @@ import pytest
 from grading_course import LAB, make_course, solved
 from nbformat import v4
 from nbgrader.api import Gradebook
+from nbgrader_assignments import cell, nbgrader, write
 from rich.console import Console
 
 from autograder.execute import close_judge_process, execute
@@ -29,7 +26,6 @@ from autograder.jobs import Job, Limits
 
 pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(600)]
 NAME, NOTEBOOK = "ps-1", "problem 1"
-KERNEL = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
 SETTINGS = "\nc.IgnorePattern.enabled = True\nc.IgnorePattern.pattern = 'harmless'\n"
 HIDDEN = "### BEGIN HIDDEN TESTS\n{}\n### END HIDDEN TESTS"
 TESTS = {
@@ -53,18 +49,8 @@ TESTS = {
 }
 
 
-def cell(name, source, *, new=v4.new_code_cell, **settings):
-    defaults = {"grade": False, "solution": False, "locked": False, "task": False, "schema_version": 3}
-    return new(source, metadata={"nbgrader": {**defaults, "grade_id": name, **settings}})
-
-
 def source_path(course, name=NOTEBOOK):
     return course.folder("source") / NAME / f"{name}.ipynb"
-
-
-def write(path, cells):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    nbformat.write(v4.new_notebook(cells=cells, metadata=KERNEL), path)
 
 
 def make_assignment(root, tests):
@@ -121,14 +107,6 @@ def scores(db_url, name=NAME):
             for notebook in submission.notebooks
             for row in notebook.grades
         }
-
-
-def nbgrader(root, *arguments):
-    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    environment = os.environ | {"PATH": path, "JUPYTER_CONFIG_DIR": str(root / "jupyter")}
-    command = [sys.executable, "-m", "nbgrader", *arguments]
-    process = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
-    assert process.returncode == 0, process.stderr
 
 
 def register(course, root):
@@ -224,7 +202,7 @@ def test_unknown_results_are_held_for_review(tmp_path):
     assert [result.points for result in grades_of(tmp_path, tests, Limits())] == [None] * 4
 
 
-def test_several_graded_notebooks_are_refused(tmp_path):
+def test_a_command_for_one_notebook_refuses_several(tmp_path):
     course = make_assignment(tmp_path, {"first": "pass"})
     write(source_path(course, "a reading"), [v4.new_markdown_cell("This notebook has no points.")])
     assert course.notebook_name(NAME) == NOTEBOOK

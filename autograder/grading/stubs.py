@@ -1,0 +1,28 @@
+"""Replace solutions with a stub that the released notebook can run."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from nbformat import NotebookNode
+from nbgrader.preprocessors import ClearSolutions
+
+NOT_YET = re.compile(r"\bNotYet\b|\bds101\.labs import \*")
+
+
+class ClearSolutionsWithStub(ClearSolutions):
+    """A preprocessor that uses nbgrader's own stub, instead of `raise NotYet`, in a notebook that lacks that import."""
+
+    code_stub: dict[str, str]
+
+    def preprocess(self, nb: NotebookNode, resources: dict[str, Any]) -> tuple[NotebookNode, dict[str, Any]]:
+        configured = self.code_stub
+        code = "\n".join(cell.source for cell in nb.cells if cell.cell_type == "code")
+        if NOT_YET.search(configured.get("python", "")) and not NOT_YET.search(code):
+            self.code_stub = configured | {"python": self.trait_defaults("code_stub")["python"]}
+        try:
+            result: tuple[NotebookNode, dict[str, Any]] = super().preprocess(nb, resources)
+        finally:
+            self.code_stub = configured  # nbgrader uses one instance for all notebooks.
+        return result

@@ -1,0 +1,29 @@
+"""Helpers that write ordinary nbgrader assignments and run nbgrader's own commands."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import nbformat
+from nbformat import v4
+
+KERNEL = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
+
+
+def cell(name, source, *, new=v4.new_code_cell, **settings):
+    defaults = {"grade": False, "solution": False, "locked": False, "task": False, "schema_version": 3}
+    return new(source, metadata={"nbgrader": {**defaults, "grade_id": name, **settings}})
+
+
+def write(path, cells):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    nbformat.write(v4.new_notebook(cells=cells, metadata=KERNEL), path)
+
+
+def nbgrader(root, *arguments):
+    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+    environment = os.environ | {"PATH": path, "JUPYTER_CONFIG_DIR": str(root / "jupyter")}
+    command = [sys.executable, "-m", "nbgrader", *arguments]
+    process = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
+    assert process.returncode == 0, process.stderr
