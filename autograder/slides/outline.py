@@ -75,8 +75,9 @@ class _Deck:
         self.unused = []
         if prose.length(parts) <= limit:
             return prose.paragraph(parts)
+        parts, introduction = prose.split_introduction(parts, limit)
         self.add_text(parts)
-        return ""
+        return prose.paragraph(introduction)
 
     def end_section(self) -> None:
         if len(self.slides) == self.section_start:  # The section is all prose.
@@ -140,7 +141,11 @@ class _Deck:
             self.unused = [parts]
         else:
             sets_up = following.kind in ("cell", "list")
-            self.add_text(parts if sets_up else prose.definition(parts, SLIDE_TEXT), prose.title_for(parts))
+            shown, introduction = prose.split_introduction(
+                parts if sets_up else prose.definition(parts, SLIDE_TEXT), CAPTION
+            )
+            self.add_text(shown, prose.title_for(shown) if prose.terms(shown) else "")
+            self.unused += [introduction] if introduction else []
 
     def items(self, block: Block) -> None:
         items = prose.list_items(block.text)
@@ -151,14 +156,18 @@ class _Deck:
             self.unused = self.unused[-1:]
             title = prose.title_for(self.unused[0]) if self.unused and prose.terms(self.unused[0]) else ""
             lead = self.lead()
+            items, introduction = prose.split_introduction(items, CAPTION)
             for page in prose.pages(items, SLIDE_TEXT + 120 - len(lead) // 2):
                 self.add("text", lead + prose.bullets(page, number), title)
                 lead, number = "", number and number + len(page)
+            self.unused += [introduction] if introduction else []
 
     def table(self, block: Block) -> None:
         heading, rule, *rows = block.text.split("\n")
+        lead = prose.paragraph(prose.split_introduction(self.unused[-1], CAPTION)[1]) if self.unused else ""
         for page in prose.pages(rows, SLIDE_TEXT + 80):
-            self.add("table", prose.render("\n".join([heading, rule, *page])))
+            self.add("table", lead + prose.render("\n".join([heading, rule, *page])))
+            lead = ""
 
     def details(self, block: Block) -> None:
         if self.questions and block.children:

@@ -87,6 +87,15 @@ def leading(parts: list[str], limit: int) -> list[str]:
     return [part for count, part in enumerate(parts, 1) if length(parts[:count]) <= limit]
 
 
+def split_introduction(parts: list[str], limit: int) -> tuple[list[str], list[str]]:
+    """Separate a short last sentence that ends in a colon, which belongs on the slide of what it introduces.
+
+    >>> split_introduction(["Jobs are split.", "A job has three phases:"], limit=40)
+    (['Jobs are split.'], ['A job has three phases:'])
+    """
+    return (parts[:-1], parts[-1:]) if parts and parts[-1].endswith(":") and len(parts[-1]) <= limit else (parts, [])
+
+
 def pages(parts: list[str], limit: int, at_most: int = 5) -> list[list[str]]:
     """Divide items evenly among the fewest pages that hold `limit` characters and `at_most` items each.
 

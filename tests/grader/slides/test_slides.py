@@ -78,6 +78,8 @@ def check_content(notebook, deck):
     assert not re.findall(r"(?i).{30}(?:▶|\b(?:click|cells?|rerun|slider|no prediction)\b)", words(shown)), (
         notebook.name
     )
+    for slide in re.findall(r'<section class="slide is-text">.*?<footer>', shown, re.S):
+        assert not words(slide).endswith(":"), f"{notebook.name} separates an introduction from its subject: {slide}"
     blocks = read_blocks(notebook)
     cells = "\n".join(block.text for block in blocks if block.kind == "cell")
     predictions = re.findall(r"<h2>Predict</h2>.*?<footer>", shown, re.S)
