@@ -15,6 +15,7 @@ from autograder.exam.randomness import Dice
 from ds101.errors import Ds101Error
 
 MAX_STUDENTS = 2_000
+NAME_COLUMNS = {"first_name", "last_name", "full_name"}
 
 
 class ExamError(Ds101Error, ValueError):
@@ -96,17 +97,52 @@ def read_students(path: Path) -> tuple[list[Student], list[str]]:
         ExamError: It has no students, too many, or two with the same ID.
     """
     from autograder.grading.class_lists import read_class_list
+    from autograder.grading.course import CourseError
 
-    class_list = read_class_list(path)
-    _check_size(len(class_list.people))
-    students = [
-        Student(normalize("NFC", row.id or row.login or row.email or row.lms_user_id or row.participant), row.name)
-        for row in class_list.people
-    ]
+    try:
+        class_list = read_class_list(path)
+    except CourseError:
+        students, warnings = _read_names(path)
+        if not students:
+            raise
+    else:
+        warnings = class_list.warnings
+        students = [
+            Student(normalize("NFC", row.id or row.login or row.email or row.lms_user_id or row.participant), row.name)
+            for row in class_list.people
+        ]
+    _check_size(len(students))
     for student_id, rows in Counter(student.id for student in students).items():
         if rows > 1:
-            raise ExamError(f"{path.name} has {rows} rows for {student_id!r}. Correct or remove all but one of them.")
-    return students, class_list.warnings
+            raise ExamError(
+                f"{path.name} has {rows} rows for {student_id!r}. Remove the duplicates, or give each student a "
+                "different value in a column called id."
+            )
+    return students, warnings
+
+
+def _read_names(path: Path) -> tuple[list[Student], list[str]]:
+    """Return the students and warnings for a table that has only names, or no students for any other file.
+
+    Grading needs IDs and refuses such a table, but a name is enough to identify a printed exam.
+    """
+    from autograder.grading.class_lists import ALIASES, COLUMNS
+    from autograder.grading.spreadsheet import read_table
+
+    try:
+        table = read_table(path, COLUMNS, ALIASES)
+    except OSError:
+        return [], []
+    if not table.columns & NAME_COLUMNS or table.columns - NAME_COLUMNS - {"sis_user_id", "group"}:
+        return [], []
+    students = []
+    for line, cells in table.rows:
+        name = cells["full_name"] or f"{cells['first_name']} {cells['last_name']}".strip()
+        if not name:
+            raise ExamError(f"{path.name}, line {line}: the student has no name. Add it or remove the row.")
+        students.append(Student(cells["sis_user_id"] or name, name))
+    warning = f"{path.name} is not UTF-8, so it was read as Windows-1252. Check names that have accents."
+    return students, [warning] * table.guessed_encoding
 
 
 def _check_size(count: int) -> None:

@@ -74,6 +74,21 @@ def test_a_students_exam_does_not_change_when_others_join_or_leave():
     assert ada not in articles()
 
 
+@pytest.mark.parametrize(
+    ("content", "ids"),
+    [
+        ("Name\r\nJosé Núñez\r\nAda King\r\n".encode("cp1252"), ["José Núñez", "Ada King"]),
+        ("Surname;First name;Seat\nNúñez;José;4\nKing;Ada;5\n;;\n".encode("utf-8-sig"), ["José Núñez", "Ada King"]),
+        ("Name,SID\nJosé Núñez,007\nJosé Núñez,008\n".encode(), ["007", "008"]),
+    ],
+)
+def test_a_list_of_names_is_enough(content, ids):
+    Path("class.csv").write_bytes(content)
+    run("class.csv", *QUICK)
+    assert [re.search(r"Exam ID: <bdi>(.*?)<", article)[1] for article in articles()] == ids
+    assert "José Núñez" in articles()[0]
+
+
 def test_the_default_seed_is_random_and_only_the_key_reveals_it():
     for folder in ("first", "second"):
         run("-n", 5, "-o", folder, *QUICK)
@@ -140,11 +155,13 @@ def test_types_are_selected_by_name_and_by_chapter():
         (("-n", 1, "--chapter", "1"), "no questions for chapter"),
         (("-n", 1, "-o", ROOT / "course/exam"), "student bundle"),
         (("-n", 1, "-o", "twice.csv", *QUICK), "Cannot write"),
+        (("namesakes.csv",), "2 rows for 'Ada King'"),
         (("twice.csv",), "2 rows for 'a@example.edu'"),
     ],
 )
 def test_bad_input_is_explained(arguments, message):
     Path("twice.csv").write_text("First name,Last name,Email address\nA,B,a@example.edu\nC,D,a@example.edu\n")
+    Path("namesakes.csv").write_text("Name\nAda King\nAda King\n")
     with pytest.raises(ExamError, match=message):
         run(*arguments)
     assert not FOLDER.exists()
