@@ -17,7 +17,7 @@ from nbformat import NotebookNode
 
 from autograder.gradescope.results import STOPPED, encode, unfinished
 from autograder.gradescope.settings import SETTINGS, Settings, Visibility
-from autograder.grading.course import CourseError
+from autograder.grading.course import Course, CourseError
 from autograder.grading.edits import name_of
 from autograder.grading.folders import replacing
 from autograder.grading.questions import is_autograded
@@ -30,6 +30,7 @@ SCRIPTS = Path(__file__).with_name("scripts")
 # Naming the folders keeps out the mutants, which contain correct solutions, and the other material for instructors.
 GRADER_FOLDERS = ("gradescope", "grading", "inside", "judge", "kernels", "notebooks", "sandbox")
 GRADER_SUFFIXES = (".py", ".json", ".txt")
+SCORING_SECTIONS = ("IgnorePattern", "LimitOutput")  # These nbgrader settings affect the scores of ordinary tests.
 EXTRAS = ("student", "instructor")
 REQUIREMENT = re.compile(r"[A-Za-z0-9][\w.\[\],<>=!~* -]*")
 
@@ -60,6 +61,7 @@ def archive_files(
         SETTINGS: msgspec.json.encode(Settings(lab, seeds, source.course.limits, minutes, visibility)),
         **{f"code/{name}": content for name, content in _code(project).items()},
         "course/nbgrader_config.py": (ROOT / "nbgrader_config.py").read_bytes(),
+        "course/my_course.py": _scoring_configuration(source.course),
         **{f"course/solutions/{lab}/{name}": content for name, content in source.files.items()},
         f"course/solutions/{notebook}": nbformat.writes(without_solutions(source)).encode(),
         f"course/labs/{notebook}": nbformat.writes(source.released).encode(),
@@ -78,6 +80,13 @@ def without_solutions(source: Source) -> NotebookNode:
             elif is_autograded(originals[name]):
                 cell.source = originals[name].source
     return notebook
+
+
+def _scoring_configuration(course: Course) -> bytes:
+    """Return a my_course.py with only the settings that affect scores. The real one may contain passwords."""
+    sections = ((section, course.config.get(section, {})) for section in SCORING_SECTIONS)
+    lines = (f"c.{section}.{name} = {value!r}\n" for section, values in sections for name, value in values.items())
+    return "".join(lines).encode()
 
 
 def _code(project: Mapping[str, Any]) -> dict[str, bytes]:

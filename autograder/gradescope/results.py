@@ -86,7 +86,7 @@ def _entries(question: Question, grade: QuestionGrade) -> Iterator[Entry]:
 
 
 def _entry(name: str, grade: QuestionGrade, score: float, max_score: float, output: str) -> Entry:
-    if grade.reason and grade.reason not in output:
+    if grade.reason.casefold() not in output.casefold():  # The report of an ordinary test has it in mid-sentence.
         output = f"{grade.reason}\n\n{output}"
     if grade.points is None:
         name, output = f"{name} ({HELD.lower()})", f"{HELD}. This is not a final score.\n\n{output}"

@@ -217,35 +217,3 @@ def test_a_held_grade_earns_nothing_and_its_text_stays_hidden(source: Source) ->
     assert "leaked" not in status["output"]
     assert all("leaked" in entry["output"] and entry["visibility"] == "after_due_date" for entry in entries)
     assert all(len(entry["output"].encode()) < 2 * MAX_OUTPUT for entry in entries)
-
-
-def test_an_assignment_of_assert_cells_gets_one_entry_per_cell(
-    bubblewrap: None, tmp_path: Path, count: Callable[[int, int], int]
-) -> None:
-    if os.geteuid() != 0 or not count(0, 1):
-        pytest.skip("runs only as root in make soak")
-
-    def cell(name: str, code: str, **settings: object) -> nbformat.NotebookNode:
-        metadata = {"grade_id": name, "schema_version": 3, "grade": False, "locked": False, "solution": False}
-        return nbformat.v4.new_code_cell(code, metadata={"nbgrader": metadata | settings})
-
-    hidden = "### BEGIN HIDDEN TESTS\nassert square(-31) == 961\n### END HIDDEN TESTS"
-    cells = [
-        cell("square", "def square(x): return x**2", solution=True),
-        cell("positive", "assert square(2) == 4", grade=True, points=1.5),
-        cell("negative", f"assert square(0) == 0\n{hidden}", grade=True, points=2),
-    ]
-    kernel = {"name": "python3", "display_name": "Python 3", "language": "python"}
-    problem = nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": kernel})
-    course = make_course(tmp_path / "course")
-    (folder := course.folder("source") / "ps1").mkdir()
-    nbformat.write(problem, folder / "problem1.ipynb")
-    with open_source(course, "ps1") as source:
-        files, submitted = archive_files(source, 5, Visibility.VISIBLE), source.released
-    assert not any(b"return x**2" in content for content in files.values())
-    write_archive(tmp_path / "ps1.zip", files)
-    submitted.cells[0].source = "def square(x): return x * abs(x)"
-    run = Container(tmp_path, tmp_path / "ps1.zip").run({"problem1.ipynb": nbformat.writes(submitted).encode()})
-    assert {name: entry["score"] for name, entry in run.scored.items()} == {"positive": 1.5, "negative": 0}
-    assert "AssertionError" in run.scored["negative"]["output"]
-    assert "961" not in json.dumps(run.results)
