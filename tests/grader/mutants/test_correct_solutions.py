@@ -9,6 +9,7 @@ from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.runner import Task, run_in_workers
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(7200)]
+QUICK = ("lab01", "lab05", "lab12")  # `make test` checks the reference solution of every lab by running its notebook.
 
 
 @pytest.mark.parametrize("lab", labs())
@@ -20,7 +21,8 @@ def test_correct_solutions_never_break_a_property(lab: str, count: Callable[[int
 
 @pytest.mark.parametrize("lab", labs())
 def test_correct_solutions_satisfy_every_property(lab: str, count: Callable[[int, int], int]) -> None:
-    # The reference comes last, because `make test` already checks it by running the lab's notebook.
+    if lab not in QUICK and not count(0, 1):
+        pytest.skip("slow: runs only in `make soak`")
     names = [name for name in correct_solutions(lab) if name != REFERENCE]
     tasks = [Task(lab, name, seed=seed, size=count(1, 2)) for seed, name in enumerate([*names, REFERENCE], start=8)]
     for result in run_in_workers(tasks[: count(1, 100)]):

@@ -12,12 +12,15 @@ from autograder.mutants.score import MIN_CAUGHT, scores, stale, uncaught
 from ds101.labs.specification import Effort, find_lab
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(7200)]
-QUICK = 1  # the number of mutants per lab that `make test` checks
+# `make test` checks one mutant per lab. That is the first one, except where its check takes a minute.
+QUICK = {"lab02": 1, "lab06": 1, "lab11": 4}
 
 
 @pytest.fixture(scope="module", params=labs())
 def results(request: pytest.FixtureRequest, count: Callable[[int, int], int]) -> Sequence[tuple[Mutant, Outcome]]:
-    mutants = mutants_of(request.param)[: count(QUICK, 1000)]
+    mutants = mutants_of(request.param)
+    if not count(0, 1):
+        mutants = [mutants[QUICK.get(request.param, 0)]]
     judged = run_in_workers([Task(request.param, mutant.name, until=mutant.breaks) for mutant in mutants])
     return list(zip(mutants, judged, strict=True))
 

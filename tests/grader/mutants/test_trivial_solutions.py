@@ -8,11 +8,12 @@ from ds101.labs import judge
 
 IN_MEMORY = frozenset({"orders", "simulation"})
 ONE_PER_LAB = list({solution.lab: solution for solution in trivial_solutions()}.values())
+SLOW_LABS = ("lab04", "lab08", "lab09", "lab13")
 
 
 @pytest.mark.parametrize("solution", trivial_solutions(), ids=repr)
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution, count) -> None:
-    if solution not in ONE_PER_LAB and not count(0, 1):
+    if (solution not in ONE_PER_LAB or solution.lab in SLOW_LABS) and not count(0, 1):
         pytest.skip("slow: runs only in `make soak`")
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)
     assert report.points == 0, report.text()
