@@ -93,15 +93,19 @@ class Source:
             code = {row.name: row.source for row in connection.execute(select(SourceCell.name, SourceCell.source))}
         engine.dispose()
         ignore, limit = (_instantiate(kind, self.course.config) for kind in (IgnorePattern, LimitOutput))
+        names = [question.grade_id for question in self.questions if question.is_test]
+        visible = {name: _lines(self.released_cells[name].source) for name in names}
+        # A traceback can pass through a function that the hidden part of another test defines.
+        hidden = frozenset(line for name in names for line in _lines(code[name]) - visible[name])
         return {
             name: CellTest(
                 name,
                 code[name],
-                _lines(code[name]) - _lines(self.released_cells[name].source),
+                hidden - visible[name],
                 ignore.pattern if ignore.enabled else "",
                 limit.max_lines if limit.enabled else -1,
             )
-            for name in (question.grade_id for question in self.questions if question.is_test)
+            for name in names
         }
 
     @property

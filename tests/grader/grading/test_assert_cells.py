@@ -32,6 +32,8 @@ TESTS = {
     "visible": "assert square(2) == 4",
     "hidden": "assert square(0) == 0\n" + HIDDEN.format("secret = 31337\nassert square(secret) == secret**2, 'large'"),
     "dependent": HIDDEN.format("assert secret"),
+    "helper": HIDDEN.format("def verify(n):\n    assert n == 27182"),
+    "caller": HIDDEN.format("verify(1)"),
     "partial": "sum(square(n) == n * n for n in range(4)) / 2",
     "zero": "0",
     "negative": "-1",
@@ -142,6 +144,7 @@ def test_the_feedback_explains_each_score_without_the_hidden_tests(course):
         assert expected in page
     assert "secret = 31337" not in page
     assert "secret**2" not in page
+    assert "n == 27182" not in page
     assert "hidden (nbgrader test)" in write_report(course, NAME, None).read_text()
     assert stale_warnings(course) == []
 
