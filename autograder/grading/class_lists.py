@@ -16,7 +16,7 @@ from autograder.grading.spreadsheet import Table, read_table, reject_misspelled_
 OWN_COLUMNS = ("id", "last_name", "first_name", "email", "lms_user_id")
 COLUMNS = (
     *OWN_COLUMNS, "full_name", "group", "student", "username", "sis_login_id", "sis_user_id",
-    "identifier", "last_modified_submission", "maximum_grade", "last_access", "availability",
+    "identifier", "last_modified_submission", "maximum_grade", "last_access", "availability", "student_number",
 )  # fmt: skip
 ALIASES = {
     "student_id": "id", "login_id": "username", "login": "username", "user_name": "username", "anmeldename": "username",
@@ -25,6 +25,7 @@ ALIASES = {
     "email_address": "email", "e_mail": "email", "e_mail_address": "email", "mail": "email", "e_mail_adresse": "email",
     "canvas_user_id": "lms_user_id", "canvas_id": "lms_user_id", "id_number": "lms_user_id", "idnumber": "lms_user_id",
     "id_nummer": "lms_user_id", "group_name": "group", "team": "group", "sid": "sis_user_id",
+    "student_name": "full_name",
 }  # fmt: skip
 
 
@@ -110,7 +111,10 @@ def read_class_list(path: Path) -> ClassList:
 def _id_column(file: str, table: Table) -> str:
     """Return the column with the student IDs, or "" for a Moodle gradebook, which may have none."""
     column = next((name for name in ("id", "username", "sis_login_id", "student") if name in table.columns), "")
-    if not column and not table.columns & {"email", "lms_user_id"}:
+    is_identified = column or table.columns & {"email", "lms_user_id"}
+    if not is_identified and "student_number" in table.columns:
+        column = "student_number"
+    elif not is_identified:
         raise CourseError(
             f"{file} is not a class list. Use a gradebook exported from your LMS, a Moodle grading worksheet "
             f"in English, or a table with the header `{','.join(OWN_COLUMNS)}`."

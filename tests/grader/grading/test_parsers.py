@@ -122,3 +122,14 @@ def test_dates_round_trip(moment: datetime, day: str, clock: str, knows_order: b
     text = moment.strftime(f"{day} {clock}").replace(" 0", " ")
     parsed = parse_datetime(text, day.startswith("%d") if knows_order else None)
     assert parsed == moment.replace(second=0, microsecond=0)
+
+
+def test_a_registrars_column_titles_are_understood(tmp_path: Path) -> None:
+    for table, expected in [
+        ("Student ID,Student Name\n17,Ida Vogl", "17"),
+        ("Student number;Surname;First name\n17;Vogl;Ida", "17"),
+        ("Student number,Username,Student name\n17,ivogl,Ida Vogl", "ivogl"),
+    ]:
+        (path := tmp_path / "class.csv").write_text(table)
+        (person,) = read_class_list(path).people
+        assert (person.id, person.first_name, person.last_name) == (expected, "Ida", "Vogl")
