@@ -34,6 +34,7 @@ HIDDEN_TESTS = {
     "data": "confidential = int(open('data/square.txt').read())\nassert square(7) == confidential",
     "positive": "def verify(x):\n    assert square(x) == x * x or not 'confidential'\nverify(2)",
     "negative": "assert square(-31) == 961 or not 'confidential', 'Try a negative number.'",
+    "shared": "verify(-2)  # confidential",
     "warning": "__import__('warnings').warn('harmless' or 'confidential')",
 }
 PASSED = {"data", "positive", "warning"}
