@@ -17,7 +17,9 @@ from autograder.judge.untrusted_text import printable, strip_control
 
 MAX_SHOWN = 6_000  # characters of a cell's output in its report
 COLOR = re.compile(r"\x1b\[[0-9;]*m")
-NUMBERED_LINE = re.compile(r"(-*>? *\d+ )?(.*)", re.DOTALL)  # IPython's tracebacks have lines such as "----> 3 f(x)".
+# IPython's tracebacks have lines such as "----> 3 f(x)", and those of exception groups have lines such as "  | f(x)".
+NUMBERED_LINE = re.compile(r"(-*>? *\d+ | +\| )?(.*)", re.DOTALL)
+MAGIC = "get_ipython()."  # A traceback shows a magic command as the call that it was translated to.
 HOW_GRADED = "This is an ordinary nbgrader test, which was graded by running the cell in the notebook."
 
 
@@ -101,4 +103,5 @@ def _transcript(test: CellTest, outputs: Sequence[NotebookNode]) -> str:
 def _redact(line: str, hidden: frozenset[str]) -> str:
     match = NUMBERED_LINE.fullmatch(line)
     assert match is not None
-    return f"{match[1] or ''}(hidden test)" if match[2].strip() in hidden or line.strip() in hidden else line
+    is_hidden = match[2].strip() in hidden or line.strip() in hidden or (bool(hidden) and MAGIC in line)
+    return f"{match[1] or ''}(hidden test)" if is_hidden else line

@@ -35,6 +35,8 @@ HIDDEN_TESTS = {
     "positive": "def verify(x):\n    assert square(x) == x * x or not 'confidential'\nverify(2)",
     "negative": "assert square(-31) == 961 or not 'confidential', 'Try a negative number.'",
     "shared": "verify(-2)  # confidential",
+    "group": "raise ExceptionGroup('Several checks failed.', [ValueError()])  # confidential",
+    "magic": "%time assert square(-3) == 9 or not 'confidential'",
     "warning": "__import__('warnings').warn('harmless' or 'confidential')",
 }
 PASSED = {"data", "positive", "warning"}
