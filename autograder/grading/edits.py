@@ -30,7 +30,7 @@ class Edit:
 
 def name_of(cell: NotebookNode) -> str:
     """Return the cell's nbgrader ID, or an empty string."""
-    return str(cell.metadata.get("nbgrader", {}).get("grade_id", ""))
+    return str(cell["metadata"].get("nbgrader", {}).get("grade_id", ""))
 
 
 def collapse_whitespace(source: str) -> str:
@@ -89,13 +89,12 @@ def added_text(original: str, edited: str) -> str:
 def _position(cell: NotebookNode, released: NotebookNode) -> int | None:
     if name := name_of(cell):
         return next((index for index, original in enumerate(released.cells) if name_of(original) == name), None)
-    overlaps = {}
+    identifier, text, overlaps = cell.get("id"), cell.source.strip(), {}
     for index, original in enumerate(released.cells):
-        if name_of(original):
-            continue
-        if original.get("id") == cell.get("id") or original.source.strip() == cell.source.strip():
+        if (original.get("id") == identifier or original["source"].strip() == text) and not name_of(original):
             return index
-        words = _words(original.source)
+    for index, original in enumerate(released.cells):
+        words = frozenset() if name_of(original) else _words(original.source)
         if len(words) >= MIN_WORDS and len(words & _words(cell.source)) >= MIN_OVERLAP * len(words):
             overlaps[index] = word_similarity(original.source, cell.source)
     return max(overlaps, key=overlaps.__getitem__, default=None)

@@ -23,7 +23,7 @@ import nbformat
 from nbformat import NotebookNode
 from nbgrader.api import Base, Gradebook, SourceCell
 from nbgrader.converters import Autograde, GenerateAssignment
-from nbgrader.preprocessors import IgnorePattern, LimitOutput
+from nbgrader.preprocessors import CheckCellMetadata, IgnorePattern, LimitOutput, OverwriteKernelspec
 from nbgrader.utils import find_all_files
 from sqlalchemy import create_engine, select
 from traitlets.config import Config
@@ -173,7 +173,8 @@ class Source:
         config = copy.deepcopy(self.course.config)
         config.merge(Config({"OverwriteCells": {"add_missing_cells": True}}))
         classes = Autograde(coursedir=self.course.directory, config=config).sanitize_preprocessors
-        return [_instantiate(kind, config) for kind in classes]
+        # All metadata has already been copied from the released notebook, and these two are slow.
+        return [_instantiate(kind, config) for kind in classes if kind not in (OverwriteKernelspec, CheckCellMetadata)]
 
     def _run(self, preprocessors: list[Any], notebook: NotebookNode, db_url: str) -> NotebookNode:
         names = {"assignment": self.lab, "notebook": self.notebook_name, "student": ".", "db_url": db_url}
