@@ -131,7 +131,7 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
     list(build(root, ["lab07"]))
     _, answer, check = ("".join(cell["source"]) for cell in cells(released))
     assert "return a + b" not in answer
-    assert answer.endswith("raise NotYet  # your code, in place of this line")
+    assert answer.endswith("raise NotImplementedError()")  # This lab does not import NotYet.
     assert check == "assert add(1, 2) == 3"
     assert (released.parent / "bad-run.svg").read_text() == "<svg/>"
     assert list(stale(root)) == []
