@@ -10,6 +10,7 @@ from __future__ import annotations
 import math
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from nbgrader.api import SubmittedNotebook
 from nbgrader.plugins import BasePlugin
@@ -28,9 +29,12 @@ def parse_timestamp(timestamp: str) -> datetime | None:
     >>> parse_timestamp("2026-10-13 00:30:00 +0200"), parse_timestamp("2026-10-13 00:30:00 CEST")
     (datetime.datetime(2026, 10, 12, 22, 30), None)
     """
+    local, _, zone = timestamp.rpartition(" ")
     try:
+        if "/" in zone and (moment := datetime.fromisoformat(local)).tzinfo is None:  # such as America/Los_Angeles
+            timestamp = moment.replace(tzinfo=ZoneInfo(zone)).isoformat()
         return as_utc(timestamp.removesuffix(" UTC")).replace(tzinfo=None)
-    except (ValueError, OverflowError):
+    except (ValueError, OverflowError, OSError, ZoneInfoNotFoundError):
         return None
 
 

@@ -212,3 +212,19 @@ def test_the_page_of_due_dates_announces_no_penalty_that_is_never_applied(tmp_pa
         "# Due dates\n\n- **lab01-framing**: Monday, October 12, 2026, at 12:00 (UTC). "
         "The grace period is 5 minutes. The autograder applies no late penalty.\n"
     )
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("2015-02-01 09:28:58.749302 America/Los_Angeles", "2015-02-01 17:28:58.749302"),
+        ("2026-07-01 12:00 Europe/Berlin", "2026-07-01 10:00:00"),
+        ("2026-10-25 02:30 Europe/Berlin", "2026-10-25 00:30:00"),  # This time occurs twice, and the first counts.
+        ("2026-07-01 12:00 Europe/Atlantis", "None"),
+        ("2026-07-01 12:00 America/Argentina", "None"),
+        ("2026-07-01 12:00 ../UTC", "None"),
+        ("2026-07-01 12:00+05:00 Europe/Berlin", "None"),
+    ],
+)
+def test_a_timestamp_may_name_its_time_zone(text: str, expected: str) -> None:
+    assert str(parse_timestamp(text)) == expected
