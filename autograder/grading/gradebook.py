@@ -186,7 +186,7 @@ def open_gradebook(course: Course) -> Iterator[Gradebook]:
 
 
 def read_results(connection: Connection, lab: str, student: str | None = None) -> dict[str, RecordedSubmission]:
-    """Do what `Gradebook.graded` does, within the caller's transaction."""
+    """Return the recorded results of a lab or notebook by student, using the caller's connection."""
     keys = connection.scalars(select(SUBMISSIONS.c.lab).where(of_lab(SUBMISSIONS, lab)).distinct())
     parts: dict[str, dict[str, RecordedSubmission]] = {}
     for key in sorted(keys):

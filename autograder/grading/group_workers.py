@@ -52,7 +52,7 @@ class GroupWorkers:
             yield self._serve(*ready.popleft())
 
     def _key(self, prepared: Prepared) -> str:
-        """Identify a job by the submitted files. The prepared notebook would not do: new cells get random IDs."""
+        """Identify a job by its submitted files, because restored cells in a prepared notebook get random IDs."""
         job = prepared.job
         parts = (self._partners[job.student], prepared.digest, job.questions, job.alone)
         return sha256(ascii(parts).encode()).hexdigest()

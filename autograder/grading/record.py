@@ -178,7 +178,7 @@ class Recorder:
     def _write_files(
         self, student: str, notebook: NotebookNode, other_files: dict[str, bytes] | None, timestamp: str
     ) -> None:
-        """Write a graded notebook, and the files that it ran with if it ran. The lab's other notebooks are kept."""
+        """Write a graded notebook and any supporting files, keeping the lab's other notebooks."""
         path, files = self._notebook_of(student), dict(other_files or {})
         keep = {f"{name}.ipynb" for name in self.source.parts}
         if keep and other_files is None:  # Another notebook may have run, and may show these files.

@@ -173,7 +173,7 @@ class Source:
         config = copy.deepcopy(self.course.config)
         config.merge(Config({"OverwriteCells": {"add_missing_cells": True}}))
         classes = Autograde(coursedir=self.course.directory, config=config).sanitize_preprocessors
-        # All metadata has already been copied from the released notebook, and these two are slow.
+        # Skip two slow preprocessors that are redundant, because the metadata comes from the released notebook.
         return [_instantiate(kind, config) for kind in classes if kind not in (OverwriteKernelspec, CheckCellMetadata)]
 
     def _run(self, preprocessors: list[Any], notebook: NotebookNode, db_url: str) -> NotebookNode:
