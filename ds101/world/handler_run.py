@@ -62,9 +62,13 @@ class NodeContext:
         self.nodes = nodes  # The valid receivers, apart from clients.
         self.effects: list[Effect] = []
         self._keys: dict[type[Timer], TimerKey] = {}
+        self._router = getattr(node_class, "__ds101_router__", None)  # A lab sets this on the student's nodes.
 
     def send(self, receivers: Sequence[str], message: Message) -> None:
-        self.effects += outgoing(receivers, message, self.nodes)
+        if self._router is None:
+            self.effects += outgoing(receivers, message, self.nodes)
+        else:
+            self._router(self, receivers, message)
 
     def set_timer(self, timer: Timer, after: Any) -> None:
         self.effects.append(TimerRequest(self._key_of(timer), *interval(after)))

@@ -40,6 +40,8 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - evaluator.py        `judge_in_worlds`, which runs the stages of each property in order
 - base.py             the key and the display name that every stage has
 - student_nodes.py    subclasses of a student's node with settings, stub handlers or a size probe
+- harness_nodes.py    building a stage's nodes so that a student's message cannot crash the course's nodes
+- extra_messages.py   how the harness and the properties treat message types that a student defines
 - model_check.py      `ModelCheckStage`, which explores every interleaving
 - simulation.py       `SimulationStage`, which runs trials in the simulation
 - processes.py        `ProcessStage`, which runs trials on real processes
@@ -55,8 +57,9 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 """
 
 from ds101.labs.stages.evaluator import judge_in_worlds
+from ds101.labs.stages.harness_nodes import ProtocolViolationError
 from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage
 
-__all__ = ["ModelCheckStage", "ProcessStage", "SimulationStage", "judge_in_worlds"]
+__all__ = ["ModelCheckStage", "ProcessStage", "ProtocolViolationError", "SimulationStage", "judge_in_worlds"]

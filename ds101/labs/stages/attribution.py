@@ -14,6 +14,7 @@ from enum import Enum, auto
 from typing import TypeVar
 
 from ds101.errors import Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
+from ds101.labs.stages.harness_nodes import HarnessNodeError, ProtocolViolationError
 
 Result = TypeVar("Result")
 
@@ -26,8 +27,11 @@ class HarnessError(Ds101Error):
     """A run could not be completed, for a reason that is not the solution's fault."""
 
     def __init__(self, cause: str) -> None:
+        bug = cause.partition(f"{HarnessNodeError.__name__}: ")[2]
         super().__init__(
-            "The check could not be completed on this machine, so this result says nothing about your solution. "
+            f"The check could not be completed because of an error in the lab. Please tell your instructor. {bug}"
+            if bug
+            else "The check could not be completed on this machine, so this result says nothing about your solution. "
             f"Close other programs and run the check again. The cause was: {cause}"
         )
 
@@ -105,9 +109,9 @@ def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:
     kind, place = crash_signature(error)
     if _crash_exception(error) is None:
         return default
-    if kind == SANDBOX_LOST or (real and _is_resource_error(kind)):
+    if kind in (SANDBOX_LOST, HarnessNodeError.__name__) or (real and _is_resource_error(kind)):
         return Culprit.HARNESS
-    if place:
+    if place or kind == ProtocolViolationError.__name__:
         return Culprit.SOLUTION
     # The node crashed outside the student's code, for example because its sandbox was killed or timed out. A simulation
     # is deterministic, so it fails again if the solution is the cause. On real processes, a repeat proves nothing.

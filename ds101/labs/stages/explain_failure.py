@@ -12,6 +12,8 @@ from ds101.draw import picture_of, steps_of
 from ds101.explorer.result import Witness
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import crash_signature
+from ds101.labs.stages.extra_messages import ignored_note, with_given_types
+from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.stage_result import Failure
 from ds101.labs.stages.trial_runner import explain_crash
 from ds101.trace import Trace, base_name
@@ -50,7 +52,7 @@ def explain_failure(prop: Property, failure: Failure, parts: Parts, result: Chec
         return explain_run(prop, result, failure.source.trace, replay)
     if failure.run is None or not isinstance(failure.source, Trial) or not prop.data.get("story", True):
         return result  # Either there is no run to show, or the property has chosen to show only its headline.
-    trial, nodes = failure.source, stage.nodes(parts)
+    trial, nodes = failure.source, nodes_for(stage, parts)
     check = same_failure(prop, failure.run)
     if failure.is_slow:
         return explain_run(prop, result, failure.run.trace, format_replay(stage.name, "day", trial.line()))
@@ -74,7 +76,7 @@ def explain_failure(prop: Property, failure: Failure, parts: Parts, result: Chec
 def same_failure(prop: Property, run: Run) -> Callable[[Run], CheckResult]:
     """Return a check that fails only in the way that `run` did: by breaking the property, or with the same crash."""
     if run.error is None:
-        return lambda other: prop.check(other) if other.error is None else holds()
+        return lambda other: prop.check(with_given_types(other)) if other.error is None else holds()
     crash = crash_signature(run.error)
     return lambda other: (
         explain_crash(other.error) if other.error and crash_signature(other.error) == crash else holds()
@@ -88,6 +90,8 @@ def explain_run(prop: Property, result: CheckResult, trace: Trace, replay: str) 
     filter. Only the beginning of a message flood is kept. A trace from the model checker has no times, and it shows
     only the nodes that took part.
     """
+    result = replace(result, note=result.note or ignored_note(trace))
+    trace = without_harness_crash(trace)
     if isinstance(result.evidence, Span) and trace.timed:
         trace = excerpt(trace, result.evidence)
     trace = prop.data["shown"](trace) if "shown" in prop.data else trace

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from ds101.checks.result import CheckResult, broken, holds
@@ -14,10 +15,14 @@ from ds101.explorer.scripted_random import RANDOM_DRAW
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.base import BaseStage
+from ds101.labs.stages.extra_messages import GivenTypesView, extended_types
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.labs.stages.trial_runner import explain_crash
+from ds101.model.type_discovery import discover_types
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
+from ds101.world.name_validation import classes_by_name
 from ds101.world.watchdog import handler_timeout
 
 
@@ -70,12 +75,14 @@ class ModelCheck:
 
         def search() -> Exploration:
             held.clear()
+            nodes = nodes_for(self.stage, self.parts)
+            adapt = view_adapter(nodes, self.stage.n)
             with handler_timeout():
                 return explore(
-                    self.stage.nodes(self.parts),
+                    nodes,
                     self.stage.n,
                     clients=self.stage.clients,
-                    invariants={title: _invariant(prop, held) for title, prop in self._unbroken.items()},
+                    invariants={title: _invariant(prop, held, adapt) for title, prop in self._unbroken.items()},
                     states=self.states,
                     **self.stage.options,
                 )
@@ -129,12 +136,19 @@ def _crash_error(exploration: Exploration) -> NodeError | None:
     return None if violation is None or violation.kind == "invariant" else NodeError(violation.why)
 
 
-def _invariant(prop: Property, held: set[str]) -> Callable[[View], CheckResult]:
+def view_adapter(nodes: Nodes, n: int | None) -> Callable[[View], Any]:
+    """Return a function that makes a view show the student's subclasses of given message types as those types."""
+    classes = classes_by_name(nodes, n)
+    given = extended_types(classes, discover_types(*classes.values()))
+    return partial(GivenTypesView, given=given) if given else lambda view: view
+
+
+def _invariant(prop: Property, held: set[str], adapt: Callable[[View], Any]) -> Callable[[View], CheckResult]:
     """Wrap a property's check as an invariant, which adds the title to `held` when a state exercises the property."""
     check = prop.data.get("orders", prop.check)
 
     def invariant(view: View) -> CheckResult:
-        result: CheckResult = check(view)
+        result: CheckResult = check(adapt(view))
         if result.verdict is Verdict.HOLDS:
             held.add(prop.title)
         return result if result.verdict is Verdict.BROKEN else holds()

@@ -13,7 +13,8 @@ from ds101.host import IN_BROWSER
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
 from ds101.labs.stages.explain_failure import explain_run
-from ds101.labs.stages.model_check import ModelCheckStage
+from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.model_check import ModelCheckStage, view_adapter
 from ds101.labs.stages.trial_runner import check_run, explain_crash, run_trial
 from ds101.trials import Counterexample
 from ds101.trials.trial import trial_from
@@ -34,7 +35,7 @@ def replay_run(prop: Property, parts: Parts, line: str) -> CheckResult:
         for name, settings in {stage.name: {}, **stage.former_stages}.items():
             runtime, _, encoded_run = rest.removeprefix(f"{name}: ").partition(" ")
             if rest.startswith(f"{name}: ") and runtime in ("day", "real", "order"):
-                nodes = stage.nodes(parts)
+                nodes = nodes_for(stage, parts)
                 if settings:  # The line is from an earlier release, whose stage had fixed settings.
                     encoded_trial, space, schedule = encoded_run.partition(" ")
                     encoded_run = f"{trial_from(encoded_trial, nodes, settings).line()}{space}{schedule}"
@@ -64,5 +65,6 @@ def _replay_schedule(prop: Property, stage: ModelCheckStage, nodes: Any, schedul
     replayed = replay(nodes, schedule, stage.n, clients=stage.clients, network=network)
     crashes = [event for event in replayed.trace if event.kind == "error"]
     check = prop.data.get("orders", prop.check)
-    result = explain_crash(RuntimeError(crashes[-1].detail)) if crashes else replace(check(replayed.view), hint="")
+    view = view_adapter(nodes, stage.n)(replayed.view)
+    result = explain_crash(RuntimeError(crashes[-1].detail)) if crashes else replace(check(view), hint="")
     return explain_run(prop, result, replayed.trace, "")

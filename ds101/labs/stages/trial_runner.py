@@ -13,6 +13,8 @@ from ds101.errors import MessageStorm, Mistake, NodeError, TooMuchSentError
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.discard_output import discard_output
+from ds101.labs.stages.extra_messages import with_given_types
+from ds101.labs.stages.harness_nodes import ProtocolViolationError, nodes_for
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.trials import Run, Trial
 from ds101.trials.generator import GeneratedTrials
@@ -21,6 +23,7 @@ from ds101.verdict import Verdict
 from ds101.world.watchdog import HandlerStuck
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
+VIOLATION_HINT = "Compare this message with the lab's API table. Where do its values come from?"
 LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
 FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
 MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
@@ -56,6 +59,8 @@ def explain_crash(error: BaseException) -> CheckResult:
     _, not_yet, message = str(error).partition("NotYet: ")
     if not_yet:
         return to_do(message.split(" It happened in ")[0])
+    if violation := str(error).partition(f"{ProtocolViolationError.__name__}: ")[2]:
+        return replace(broken(violation), hint=VIOLATION_HINT)
     is_stuck = f"{HandlerStuck.__name__}: " in str(error)
     if isinstance(error, MessageStorm):
         hint = MESSAGE_SIZE_HINT if isinstance(error, TooMuchSentError) else FLOOD_HINT
@@ -65,7 +70,7 @@ def explain_crash(error: BaseException) -> CheckResult:
 
 def check_run(prop: Property, run: Run) -> CheckResult:
     """Check a property on a run, or explain the crash that ended it. Only a crash overrides the property's hint."""
-    return replace(prop.check(run), hint="") if run.error is None else explain_crash(run.error)
+    return replace(prop.check(with_given_types(run)), hint="") if run.error is None else explain_crash(run.error)
 
 
 def run_trial(stage: TrialStage, nodes: Callable[[], Nodes], trial: Trial, first: Outcome | None = None) -> Run:
@@ -134,7 +139,7 @@ class TrialRunner:
                 self.outcomes[title].undecided = str(error)
 
     def _nodes(self) -> Nodes:
-        return self.stage.nodes(self.parts)
+        return nodes_for(self.stage, self.parts)
 
     def _check(self, trial: Trial, run: Run) -> None:
         if isinstance(run.error, MessageStorm) and self.stage.may_abandon(trial):
@@ -143,6 +148,7 @@ class TrialRunner:
             return
         if isinstance(self._source, GeneratedTrials):
             self._source.observe(run)
+        run = with_given_types(run)
         for title, prop in list(self._unbroken.items()):
             result = check_run(prop, run)
             if result.verdict is Verdict.BROKEN and run.error is None:
