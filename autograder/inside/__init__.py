@@ -9,5 +9,6 @@ reply can express only what the student's own code could have done anyway.
 - solution.py          loading and describing a student's parts
 - node_runner.py       running a node's handlers, in an incarnation or from a given state
 - function_runner.py   calling functions, and methods of objects that are not nodes
+- rerun.py             repeating a counterexample with the real classes, as a notebook would
 - request_handler.py   serving the requests on one connection
 """

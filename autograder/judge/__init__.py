@@ -15,6 +15,7 @@ get stubs that send each event to a sandbox and apply the effects that come back
 - sandboxed_call.py     the stubs for functions and for classes that are not nodes
 - solution.py           reading an exported solution and creating stubs for its parts
 - time_limit.py         a time limit for a block of code
+- confirmation.py       repeating each counterexample in a fresh sandbox before it costs points
 - scoring.py            grading one question
 - cell_tests.py         scoring an ordinary nbgrader test by its cell's outputs
 - interruptions.py      flagging a grade for manual review if the solution needs a cell that did not finish

@@ -63,6 +63,7 @@ class SandboxPool:
         limits: The resource limits of each sandbox.
         isolation: The kind of sandbox to use.
         networked: Share the judge's network with the sandboxes, if the lab is graded by test cases.
+        with_checks: Import the lab's checks when a sandbox starts, as for a lab that is graded by test cases.
         start: A replacement for the function that starts a sandbox, for use in tests.
     """
 
@@ -74,11 +75,13 @@ class SandboxPool:
         isolation: Isolation = "bubblewrap",
         *,
         networked: bool = False,
+        with_checks: bool = False,
         start: Start | None = None,
     ) -> None:
         self.lab, self.limits, self.isolation = lab, limits, isolation
         self._by_cases = bool(lab) and find_lab(lab).judging is judge_by_cases
         self.networked = networked and self._by_cases  # A node needs nothing but its listener.
+        self._with_checks = with_checks or self._by_cases
         payload = {name: (solution.pickled, solution.labels) for name, solution in solutions.items()}
         self._payload = pickle.dumps(payload)
         self._start = start or self._start_sandbox
@@ -132,7 +135,7 @@ class SandboxPool:
     def _start_for(self, name: str, listener: socket.socket) -> None:
         command = [sys.executable, "-m", "autograder.inside", str(listener.fileno()), self.lab]
         command += ["node"] if name != DEFAULT_SANDBOX else []
-        command += ["checks"] if self._by_cases else []
+        command += ["checks"] if self._with_checks else []
         command += ["alone"] if self.isolation == "bubblewrap" and self._start == self._start_sandbox else []
         with tempfile.TemporaryFile() as payload:
             payload.write(self._payload)

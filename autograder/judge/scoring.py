@@ -9,6 +9,7 @@ from dataclasses import replace
 from html import escape
 
 from autograder.jobs import Isolation, Limits, Question, QuestionGrade, Verdict, needs_manual_review, without_verdicts
+from autograder.judge.confirmation import hold_unless_confirmed
 from autograder.judge.connection import student_time
 from autograder.judge.errors import HandlerStuck, RemoteError, SandboxLost
 from autograder.judge.evasion_check import evasion
@@ -82,7 +83,8 @@ def judge_in_pool(
             if missing:
                 return needs_manual_review(question, f"The check did not receive {', '.join(missing)}. {NOT_REACHED}")
             report = judge(question.lab, *parts.values(), only=question.only, seed=question.seed, size=question.size)
-            return _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)))
+            grade = _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)))
+        return hold_unless_confirmed(grade, report, pool, question, solution, deadline=started + seconds)
     except OutOfTime:
         waited = student_time.seconds - before if alone else 0.0
         return _out_of_time(question, time.monotonic() - started, waited)

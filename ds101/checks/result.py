@@ -53,6 +53,8 @@ class CheckResult:
         note: A remark that the report shows regardless of the verdict.
         trace: The trace of the run that demonstrates the verdict.
         denial: The text to show instead of the statement if the property is broken.
+        origin: For a lab's property that failed in the simulation or the model checker, the key of the stage and the
+            encoded run before shrinking. The run is empty if the model checker could not start.
     """
 
     verdict: Verdict
@@ -69,6 +71,7 @@ class CheckResult:
     note: str = ""
     trace: Trace | None = field(default=None, repr=False, compare=False)
     denial: str = field(default="", repr=False, compare=False)
+    origin: tuple[str, str] | None = field(default=None, repr=False, compare=False)
 
     @property
     def first_line(self) -> str:

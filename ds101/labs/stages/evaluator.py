@@ -80,7 +80,7 @@ class StageEvaluator:
             if failure := outcomes[-1].failure:
                 self._failures[prop.title] = failure
                 self._fatal_result = _with_coverage(failure.result, outcomes[-1:]) if failure.is_slow else None
-                return _with_coverage(with_evidence(prop, failure), outcomes[-1:])
+                return _with_coverage(replace(with_evidence(prop, failure), origin=failure.origin), outcomes[-1:])
         result = _combine(outcomes)
         if IN_BROWSER and result.unseen and any(stage.kind == "processes" for stage in prop.data["worlds"]):
             result = inconclusive(f"{result.headline} {NO_PROCESSES}" if outcomes else NO_PROCESSES)

@@ -30,6 +30,15 @@ class Failure:
     run: Run | None = None
 
     @property
+    def origin(self) -> tuple[str, str] | None:
+        """The stage's key and the encoded run, or None for a run on real processes, which is not repeatable."""
+        if self.stage.kind == "simulation":
+            return self.stage.name, self.source.line()
+        if self.stage.kind == "orders":
+            return self.stage.name, "" if self.source is None else self.source.schedule
+        return None
+
+    @property
     def is_slow(self) -> bool:
         """True after a stuck handler or a message storm, which would take seconds to reproduce."""
         flooded = self.run is not None and isinstance(self.run.error, MessageStorm)

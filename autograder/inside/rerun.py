@@ -1,0 +1,63 @@
+"""Repeating a counterexample as a notebook would: the student's classes and the runtime share this interpreter."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ds101.errors import MessageStorm, Mistake, NodeError
+from ds101.labs.specification import Effort, Parts, Property, find_lab
+from ds101.labs.stages.explain_failure import format_replay
+from ds101.labs.stages.replay import replay_run
+from ds101.labs.stages.trial_runner import check_run, run_trial
+from ds101.model.attribute_names import allowing_unused_names
+from ds101.trials.trial import trial_from
+from ds101.verdict import Verdict
+from ds101.world.watchdog import handler_timeout
+
+
+def fails_again(*arguments: Any) -> bool:
+    """Return whether a run breaks a property here too.
+
+    Args:
+        *arguments: The student's parts, followed by one tuple with their names, the lab, the property's title, the
+            stage's key, the encoded run and the size of the check.
+    """
+    *solution, (names, lab, title, stage_name, encoded_run, size) = arguments
+    parts, prop = dict(zip(names, solution, strict=True)), find_lab(lab).property(title)
+    stage = next(stage for stage in prop.data["worlds"] if stage.name == stage_name)
+    with allowing_unused_names():
+        if stage.kind == "simulation":
+            return _trial_fails(prop, stage, parts, encoded_run)
+        if encoded_run:
+            return _schedule_fails(prop, stage, parts, encoded_run)
+        return _search_fails(prop, stage, parts, size)
+
+
+def _trial_fails(prop: Property, stage: Any, parts: Parts, line: str) -> bool:
+    """Run a trial through its stage, which unlike a replay applies the same limits as the original run."""
+    try:
+        nodes = stage.nodes(parts)
+    except Mistake:
+        return True
+    trial = trial_from(line, nodes)
+    try:
+        run = run_trial(stage, lambda: nodes, trial)
+    except (Mistake, NodeError):  # The solution could not be started.
+        return True
+    if isinstance(run.error, MessageStorm) and stage.may_abandon(trial):
+        return False
+    return check_run(prop, run).verdict is Verdict.BROKEN
+
+
+def _schedule_fails(prop: Property, stage: Any, parts: Parts, schedule: str) -> bool:
+    line = f"{prop.title} {format_replay(stage.name, 'order', schedule)}"
+    with handler_timeout():
+        return replay_run(prop, parts, line).verdict is Verdict.BROKEN
+
+
+def _search_fails(prop: Property, stage: Any, parts: Parts, size: int) -> bool:
+    """Repeat a whole search, because the model checker refused the solution without giving a schedule."""
+    search = stage.begin(parts, [prop], Effort(size=size))
+    for _ in search.search(prop):
+        pass
+    return search.outcomes[prop.title].failure is not None
