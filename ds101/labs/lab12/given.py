@@ -43,12 +43,16 @@ class RequestVote(Message):
     last_log_index: int
     last_log_term: int
 
+    _subclasses_are_new_types = True  # A pre-vote often extends this class, but it is not a vote request.
+
 
 class Vote(Message):
     """The reply to `RequestVote`, with the voter's current term."""
 
     term: int
     granted: bool
+
+    _subclasses_are_new_types = True
 
 
 class Heartbeat(Message):

@@ -27,6 +27,7 @@ from ds101.world.effects import is_client, outgoing
 from ds101.world.handler_run import NodeContext
 
 ROUTER = "__ds101_router__"  # The class attribute that `NodeContext.send` looks for.
+NOT_EXTENDED = "_subclasses_are_new_types"  # A given type sets this if its subclasses never count as that type.
 IGNORED = "ignored: "  # The beginning of the log line for an ignored message.
 
 
@@ -50,6 +51,8 @@ class Router:
             to = original.to
             if to not in harness and not is_client(to):
                 context.effects.append(original)
+            elif Message in harness.get(to, ()) and not self._is_given(kind):
+                context.effects.append(original)  # This harness node deals with the student's types itself.
             elif not (issubclass(kind, harness[to]) if to in harness else self._is_given(kind)) or self._is_new(kind):
                 context.log(f"{IGNORED}{original.type} to {base_name(to)}")
             elif kind is type(message):
@@ -60,7 +63,7 @@ class Router:
     def counted_as(self, sender: type[Node], kind: type[Any]) -> type[Any]:
         """Return the given type that a message type extends, or else the type itself."""
         given = self._given_base(kind)
-        if given is kind or given is Message:
+        if given is kind or given is Message or getattr(given, NOT_EXTENDED, False):
             return kind
         has_own_handler = handler_for(sender, kind) != handler_for(sender, given)
         return kind if has_own_handler and len(fields(kind)) == len(fields(given)) else given
