@@ -91,7 +91,7 @@ def collect(
     lab: Lab,
     archive: Annotated[
         Path | None,
-        typer.Argument(help="Download from an LMS or Gradescope, or an archive or folder with one folder per student."),
+        typer.Argument(help="Download from an LMS or Gradescope, or one folder or GitHub repository per student."),
     ] = None,
     match: Annotated[
         list[str] | None,
@@ -179,7 +179,7 @@ def grade(
     )
     course = open_course()
     done = grade_lab(course, lab, options, execute, console(), confirm)
-    warn_about_deadlines(course)
+    warn_about_deadlines(course, lab)
     raise typer.Exit(code=0 if done else 1)
 
 
@@ -212,11 +212,11 @@ def feedback(
     course = open_course()
     if lms:
         outcome = write_archive(course, lab, lms, console(), output, student or ())
-        warn_about_deadlines(course)
+        warn_about_deadlines(course, lab)
         finish(outcome)
         return
     done = generate_feedback(course, lab, console())
-    warn_about_deadlines(course)
+    warn_about_deadlines(course, lab)
     raise typer.Exit(code=0 if done else 1)
 
 
@@ -281,6 +281,12 @@ def export(
     by_question: Annotated[
         bool, typer.Option("--by-question", help="Add a column with the points for each question.")
     ] = False,
+    scale: Annotated[
+        bool, typer.Option("--scale", help="Scale each lab to the maximum grade in the imported LMS file.")
+    ] = False,
+    out_of: Annotated[
+        float | None, typer.Option(metavar="POINTS", help="Scale each lab to this maximum grade.")
+    ] = None,
 ) -> None:
     """Export the grades as CSV.
 
@@ -293,9 +299,9 @@ def export(
     from autograder.grading.staleness import stale_warnings
 
     course, outcome, output = open_course(), Outcome(), output or former_output
-    text = export_grades(course, lab, lms or former_lms, outcome, by_question=by_question)
+    text = export_grades(course, lab, lms or former_lms, outcome, by_question=by_question, scale=scale, out_of=out_of)
     outcome += stale_warnings(course, lab)
-    warn_about_deadlines(course)
+    warn_about_deadlines(course, lab)
     if output is None:
         typer.echo(text, nl=False)
     else:
@@ -389,12 +395,11 @@ def confirm(question: str) -> bool:
         return False
 
 
-def warn_about_deadlines(course: Course) -> None:
-    """Print a warning about each ambiguous date and unknown student in `deadlines.csv`."""
-    from autograder.grading.deadlines import read_deadlines
-    from autograder.grading.nbgrader_scores import unknown_in_deadlines
+def warn_about_deadlines(course: Course, lab: str = "") -> None:
+    """Print the warnings about `deadlines.csv`, and about dates in the gradebook that are not used."""
+    from autograder.grading.nbgrader_scores import deadline_warnings
 
-    for warning in filter(None, [*read_deadlines(course).warnings, unknown_in_deadlines(course)]):
+    for warning in deadline_warnings(course, lab and course.lab(lab)):
         typer.echo(warning, err=True)
 
 

@@ -35,10 +35,12 @@
 - nbgrader_scores.py      stores scores and comments in nbgrader's tables
 - deadlines.py            due dates and extensions
 - late_penalty.py         late penalties
+- nbgrader_dates.py       shows due dates in formgrader, and reports those that were edited there
 - spreadsheet.py          reads CSV files as spreadsheets save them
 - dates.py                parses dates and times
 - identity.py             the students and their identifiers in the LMS
 - matching.py             matches uploads to students
+- manual_matches.py       applies the instructor's `--match` answers
 - placement.py            files each submission in its student's folder
 - moving.py               moves files and grades from one student to another
 - roster.py               `ds101 students`
@@ -51,6 +53,9 @@
 - blackboard_archives.py  reads Blackboard's attempts and receipts
 - gradescope_archives.py  reads Gradescope's exported submissions
 - folder_archives.py      reads archives that have one folder for each student
+- repository_names.py     parses the names of GitHub Classroom repositories
+- repository_files.py     finds a lab's files in a copy of the whole student bundle
+- resubmissions.py        decides whether a submission replaces an earlier one
 - student_index.py        looks up students by their identifiers
 - unpacking.py            extracts a submission from an archive
 - groups.py               finds the students who worked together
@@ -62,6 +67,7 @@
 - export.py               `ds101 export`
 - question_columns.py     the columns of `ds101 export --by-question`
 - lms_tables.py           the grade files that Canvas and Moodle import
+- scaling.py              scales grades to the maximum grade in the LMS
 - locking.py              allows one command at a time to grade or move submissions
 - feedback.py             `ds101 feedback`
 - feedback_archive.py     packs the feedback pages for Moodle or Canvas

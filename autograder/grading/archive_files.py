@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import shutil
 import tarfile
 from collections.abc import Callable, Iterator
@@ -18,6 +19,7 @@ from autograder.grading.archive_names import parse_entry
 from autograder.grading.course import CourseError
 from autograder.grading.names import is_notebook
 from autograder.grading.placement import Outcome
+from autograder.grading.repository_files import TOOL_FOLDERS
 from autograder.grading.submission_files import ZIP_ERRORS
 from autograder.grading.unpacking import entry_path, printable
 
@@ -59,6 +61,12 @@ def open_archive(path: Path, is_student: Callable[[str], bool], outcome: Outcome
         yield archive
 
 
+def archive_title(path: Path) -> str:
+    """Return the name of an archive or a folder, without the archive's extension."""
+    name = printable(os.path.basename(os.path.abspath(path)))
+    return name if path.is_dir() else re.sub(r"(?i)(?<=.)\.(?:zip|tgz|tar(?:\.\w+)?)$", "", name)
+
+
 def _unwrap(archive: ZipFile, is_student: Callable[[str], bool], stack: ExitStack) -> ZipFile:
     files = _visible_files(archive)
     if len(files) != 1 or files[0].file_size > MAX_BYTES or not (path := entry_path(files[0])).endswith(".zip"):
@@ -70,7 +78,9 @@ def _unwrap(archive: ZipFile, is_student: Callable[[str], bool], stack: ExitStac
         copy = stack.enter_context(TemporaryFile())
         shutil.copyfileobj(content, copy)
         inner = stack.enter_context(ZipFile(copy))
-        if sum(is_notebook(info.filename) or info.filename.endswith(".zip") for info in _visible_files(inner)) > 1:
+        names = [info.filename for info in _visible_files(inner)]
+        is_bundle = any(name.startswith("labs/") for name in names) and "start.py" in names
+        if sum(is_notebook(name) or name.endswith(".zip") for name in names) > 1 and not is_bundle:
             return inner
     return archive
 
@@ -90,7 +100,10 @@ def _folder_files(folder: Path) -> Iterator[_File]:
         raise error
 
     for parent, folders, names in os.walk(folder, onerror=fail):
-        folders[:] = sorted(name for name in folders if name != ".git")
+        folders[:] = sorted(set(folders) - TOOL_FOLDERS)
+        # The library has most of the files in a student bundle, so a class of repositories would exceed the limit.
+        if {"ds101", "labs"} <= set(folders) and Path(parent, "ds101", "__init__.py").is_file():
+            folders.remove("ds101")
         for path in (Path(parent, name) for name in (*folders, *sorted(names))):
             relative = path.relative_to(folder).as_posix()
             if path.is_file() and not path.is_symlink():
@@ -101,7 +114,7 @@ def _folder_files(folder: Path) -> Iterator[_File]:
 
 def _tar_files(archive: tarfile.TarFile) -> Iterator[_File]:
     for member in archive:
-        if not member.isdir():
+        if not member.isdir() and TOOL_FOLDERS.isdisjoint(member.name.split("/")):
             is_regular = member.isfile() or member.islnk()  # A hard link refers to another member of the archive.
             yield _File(member.name, member.size, partial(archive.extractfile, member) if is_regular else None)
 

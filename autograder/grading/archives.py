@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import shlex
 import shutil
-from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from zipfile import ZipFile
 from zlib import crc32
 
-from autograder.grading.archive_files import open_archive
+from autograder.grading.archive_files import archive_title, open_archive
 from autograder.grading.archive_layouts import read_submissions
 from autograder.grading.archive_names import ANONYMOUS, CANVAS, FOLDER
 from autograder.grading.course import Course, CourseError, short_name
@@ -18,10 +18,12 @@ from autograder.grading.gradebook import SUBMISSIONS, of_lab
 from autograder.grading.group_matching import Match
 from autograder.grading.identity import Directory, Discarded, Receipt, Upload, open_directory
 from autograder.grading.locking import lock_course
-from autograder.grading.matching import record_answer
+from autograder.grading.manual_matches import find_upload, parse_answers, record_answers
 from autograder.grading.moving import set_aside, submitted_entries
 from autograder.grading.names import is_notebook, mentions_lab, name_key, named_notebook
 from autograder.grading.placement import Ask, Outcome, conclude, discard, folder_errors, placeholder_for, reconcile
+from autograder.grading.repository_names import is_generic
+from autograder.grading.resubmissions import number_submissions
 from autograder.grading.student_index import StudentIndex
 from autograder.grading.submission_files import STAGING, TIMESTAMP
 from autograder.grading.unpacking import Entry, Submission, Unpacked, entry_path, fingerprint, printable, unpack
@@ -57,15 +59,17 @@ def collect(
     """
     outcome = Outcome()
     with lock_course(course), open_directory(course) as directory, folder_errors():
-        unwanted = {_find_upload(directory, lab, number): None for number in discards}
+        unwanted = {find_upload(directory, lab, number): None for number in discards}
+        students = parse_answers(directory, answers)
         if archive is None:
-            _record_answers(directory, lab, answers)
+            record_answers(directory, lab, students, {})
         elif course.folder("submitted").resolve().is_relative_to(archive.resolve()):
             raise CourseError(f"{archive} is or contains submitted/. Name a folder that has only the new submissions.")
         else:
             strays = Outcome()
             with open_archive(archive, partial(StudentIndex(directory).is_known, lab=lab), strays) as file:
-                _collect_archive(directory, lab, file, answers, force, outcome, strays)
+                submissions = read_submissions(file, archive_title(archive), directory, lab, strays, force=force)
+                _collect_archive(directory, lab, file, submissions, students, force, outcome, strays)
         for upload in unwanted:
             discard(directory, upload, outcome)
         if archive is None or unwanted:
@@ -78,22 +82,28 @@ def _collect_archive(
     directory: Directory,
     lab: str,
     archive: ZipFile,
-    answers: Sequence[str],
+    submissions: list[Submission],
+    answers: Mapping[str, list[str]],
     force: bool,
     outcome: Outcome,
     strays: Outcome,
 ) -> None:
-    submissions = read_submissions(archive, directory, lab, strays)
     if not force:
         _reject_other_lab(directory.course, lab, submissions)
+    original_numbers = {submission: submission.name.number for submission in submissions}
+    kept_apart = number_submissions(directory, lab, submissions, answers)
     uploads = {
         submission: _register(directory, lab, submission, force)
         for submission in submissions
         if not _is_discarded(directory, lab, submission, force, strays)
     }
-    for upload in uploads.values():
-        upload.owners = upload.owners or [placeholder_for(directory, upload)]
-    _record_answers(directory, lab, answers)
+    index, labs = StudentIndex(directory), directory.course.labs()
+    for upload in (upload for upload in uploads.values() if not upload.owners):
+        # Files that were put into submitted/ by hand under such a name may be another student's.
+        is_vague = is_generic(upload.name, labs) or len(index.by_name(upload.name)) > 1
+        upload.owners = [placeholder_for(directory, upload, may_reuse=not is_vague)]
+    current = {original_numbers[submission]: upload for submission, upload in reversed(uploads.items())}
+    record_answers(directory, lab, answers, current)
     matches = reconcile(directory, outcome)
     for submission, upload in sorted(uploads.items(), key=lambda item: item[1].owners[0].casefold()):
         entries, attachment = submission.entries, submission.attachment
@@ -109,17 +119,23 @@ def _collect_archive(
         notes += _notes(directory, upload, matches[upload], entries, unpacked) + submission.notes
         outcome.append(". ".join([f"{', '.join(upload.owners)}: {', '.join(unpacked.files) or 'no files'}", *notes]))
         outcome += [f"  {message}" for message in unpacked.skipped]
+        if submission in kept_apart and not matches[upload].owners:
+            outcome.problem(
+                f"  It may be from someone other than the earlier submission {printable(kept_apart[submission])}, so "
+                f"both were kept. Run `ds101 collect {short_name(lab)} --match {shlex.quote(upload.number)}=STUDENT`, "
+                "or use --discard for the one that should not count."
+            )
     outcome += strays
     outcome.complete &= strays.complete
     if not submissions:
         outcome.problem(
             "Nothing was collected. Use a download of the submissions from Canvas, Moodle, Blackboard or Gradescope, "
-            "or an archive with one folder for each student."
+            "or an archive with one folder or GitHub repository for each student."
         )
 
 
 def _is_discarded(directory: Directory, lab: str, submission: Submission, force: bool, outcome: Outcome) -> bool:
-    name = submission.entries[0].name
+    name = submission.name
     row = directory.session.get(Discarded, (lab, name.system, name.number))
     if row and row.fingerprint == fingerprint(submission.entries) and not force:
         outcome.append(f"{printable(name.name)}: not collected, because you discarded it. Use --force to collect it.")
@@ -176,27 +192,9 @@ def _register(directory: Directory, lab: str, submission: Submission, force: boo
     upload.name, upload.entry = printable(name.name), entry
     upload.latest_fingerprint = fingerprint(entries)
     if submission.submitters or submission.submitted:
-        submitted = submission.submitted.isoformat() if submission.submitted else ""
+        submitted = f"{submission.submitted.isoformat()} {submission.zone}".strip() if submission.submitted else ""
         directory.session.merge(Receipt(lab, name.system, name.number, submission.submitters, submitted))
     return upload
-
-
-def _find_upload(directory: Directory, lab: str, number: str) -> Upload:
-    uploads = [upload for upload in directory.uploads if (upload.lab, upload.number) == (lab, number)]
-    if not uploads:
-        raise CourseError(f"No submission for {short_name(lab)} has the number {number}. Use the one in its file name.")
-    return uploads[-1]
-
-
-def _record_answers(directory: Directory, lab: str, answers: Sequence[str]) -> None:
-    students: dict[str, list[str]] = defaultdict(list)
-    for answer in answers:
-        number, equals, names = answer.partition("=")
-        if not equals:
-            raise CourseError(f"--match {answer} is incomplete. Write it as `--match NUMBER=STUDENT`.")
-        students[number.strip()] += [name.strip() for name in names.split(",") if name.strip()]
-    for number, names_given in students.items():
-        record_answer(directory, _find_upload(directory, lab, number), names_given)
 
 
 def _store(directory: Directory, upload: Upload, archive: ZipFile, entries: list[Entry]) -> tuple[Unpacked, list[str]]:

@@ -11,12 +11,12 @@ import re
 from collections import defaultdict
 from collections.abc import Collection
 from contextlib import suppress
-from datetime import datetime, timedelta, timezone
+from datetime import datetime
 from typing import NamedTuple
 from zipfile import ZipFile
 
 from autograder.grading.archive_names import BLACKBOARD, MAX_LENGTH, EntryName, short_number
-from autograder.grading.dates import parse_datetime
+from autograder.grading.dates import parse_datetime, possible_times
 from autograder.grading.names import is_lab_title, name_key
 from autograder.grading.submission_files import ZIP_ERRORS
 from autograder.grading.unpacking import Entry, Files, Submission, printable
@@ -24,11 +24,6 @@ from autograder.grading.unpacking import Entry, Files, Submission, printable
 ATTEMPT = re.compile(r"(.+?_.+?)_attempt_([0-9]{4}(?:-[0-9]{2}){5})(?:\.txt|_(.+))", re.DOTALL)
 NO_COMMENT = "There are no student comments for this assignment."
 MAX_RECEIPT_BYTES = 1 << 20
-# BST, CST and IST are missing because each of them stands for several zones.
-UTC_OFFSETS = {
-    "UTC": 0, "GMT": 0, "CET": 1, "CEST": 2, "AEST": 10, "AEDT": 11,
-    "EDT": -4, "EST": -5, "CDT": -5, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8,
-}  # fmt: skip
 
 
 class AttemptName(NamedTuple):
@@ -48,6 +43,7 @@ class AttemptReceipt(NamedTuple):
     submitted: datetime | None
     comment: str
     files: dict[str, str]
+    zone: str = ""  # The abbreviation of the time zone, if it is ambiguous.
 
 
 def parse_attempt(file: str) -> AttemptName | None:
@@ -68,13 +64,15 @@ def parse_receipt(text: str) -> AttemptReceipt:
     name, bracket, username = fields.get("Name", "").rpartition(" (")
     body, _, files = text.rpartition("\nFiles:\n")
     pairs = re.findall(r"^[ \t]*Original filename: (.+)\n[ \t]*Filename: (.+)$", files, re.MULTILINE)
+    submitted, zone = _parse_time(fields.get("Date Submitted", ""))
     return AttemptReceipt(
         name,
         username.removesuffix(")") if bracket else "",
         fields.get("Assignment", ""),
-        _parse_time(fields.get("Date Submitted", "")),
+        submitted,
         body.partition("\nComments:\n")[2].strip().removeprefix(NO_COMMENT),
         {stored: original for original, stored in pairs},
+        zone,
     )
 
 
@@ -107,9 +105,10 @@ def read_blackboard(archive: ZipFile, files: Files, lab: str) -> list[Submission
         entries = [Entry(files[path], name_in._replace(path=file)) for path, file in wanted.items() if path in files]
         notes = [f"The earlier attempt of {other} was ignored" for other in earlier]
         notes += [f'Comment: "{printable(" ".join(receipt.comment.split())[:200])}"'] if receipt.comment else []
-        moment = receipt.submitted or _parse_time("{}-{}-{} {}:{}:{}".format(*time.split("-")))
+        moment = receipt.submitted or _parse_time("{}-{}-{} {}:{}:{}".format(*time.split("-")))[0]
         if entries:
-            submissions.append(Submission(entries, [[receipt.name, "", user]] if is_person else [], moment, notes))
+            submitters = [[receipt.name, "", user]] if is_person else []
+            submissions.append(Submission(entries, submitters, moment, notes, receipt.zone))
         for path in (path for attempt in by_time.values() for path in attempt):
             files.pop(path, None)
     return submissions
@@ -123,15 +122,16 @@ def _submitter(prefix: str, titles: Collection[str], lab: str) -> str:
     return users[-1] if users else prefix
 
 
-def _parse_time(text: str) -> datetime | None:
-    """Parse "Monday, October 12, 2026 11:58:01 PM EDT". An unknown zone gives a time without a zone."""
+def _parse_time(text: str) -> tuple[datetime | None, str]:
+    """Parse "Monday, October 12, 2026 11:58:01 PM EDT" into a time and, if it is ambiguous, the zone's abbreviation."""
     clock, _, zone = text.replace(" o'clock", "").rpartition(" ")
     if not re.fullmatch(r"[A-Z]{3,5}", zone):
         clock, zone = f"{clock} {zone}", ""
     try:
         moment = parse_datetime(clock.strip())
     except (ValueError, OverflowError):
-        return None
+        return None, ""
     if not 1970 < moment.year < 9999:
-        return None
-    return moment.replace(tzinfo=timezone(timedelta(hours=UTC_OFFSETS[zone]))) if zone in UTC_OFFSETS else moment
+        return None, ""
+    readings = possible_times(moment, zone)
+    return (readings[0], "") if len(readings) == 1 else (moment, zone if readings else "")

@@ -1,4 +1,4 @@
-"""Parse a class list: the instructor's own table, an LMS's gradebook or roster, or a Moodle grading worksheet."""
+"""Parse a class list: the instructor's own table, a gradebook, a roster or a Moodle grading worksheet."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from itertools import zip_longest
 from pathlib import Path
+from typing import NamedTuple
 
+from autograder.grading.archive_names import BLACKBOARD, CANVAS
 from autograder.grading.course import CourseError
 from autograder.grading.dates import parse_datetime
 from autograder.grading.names import UNSAFE_IN_ID, display_name
@@ -17,6 +20,7 @@ OWN_COLUMNS = ("id", "last_name", "first_name", "email", "lms_user_id")
 COLUMNS = (
     *OWN_COLUMNS, "full_name", "group", "student", "username", "sis_login_id", "sis_user_id",
     "identifier", "last_modified_submission", "maximum_grade", "last_access", "availability", "student_number",
+    "github_username",
 )  # fmt: skip
 ALIASES = {
     "student_id": "id", "login_id": "username", "login": "username", "user_name": "username", "anmeldename": "username",
@@ -25,8 +29,14 @@ ALIASES = {
     "email_address": "email", "e_mail": "email", "e_mail_address": "email", "mail": "email", "e_mail_adresse": "email",
     "canvas_user_id": "lms_user_id", "canvas_id": "lms_user_id", "id_number": "lms_user_id", "idnumber": "lms_user_id",
     "id_nummer": "lms_user_id", "group_name": "group", "team": "group", "sid": "sis_user_id",
-    "student_name": "full_name",
+    "student_name": "full_name", "roster_identifier": "identifier",
+    **{
+        f"{site}{suffix}": "github_username"
+        for suffix in ("_username", "_user_name", "_login", "_handle", "_user", "_account", "", "_name", "_id")
+        for site in ("github", "git_hub")
+    },
 }  # fmt: skip
+GITHUB_USERNAME = re.compile(r"(?:@|(?:https?://)?(?:www\.)?github\.com/)?([a-z0-9][a-z0-9_-]{0,38})/?")
 
 
 @dataclass(frozen=True)
@@ -45,6 +55,8 @@ class Person:
     participant: str = ""
     submitted: datetime | None = None
     maximum: str = ""
+    github: str = ""
+    identifier: str = ""  # What a GitHub Classroom roster calls the student: an ID, an email address or a name.
 
     @property
     def name(self) -> str:
@@ -52,12 +64,21 @@ class Person:
         return f"{self.first_name} {self.last_name}".strip()
 
 
+class GradeColumn(NamedTuple):
+    """An assignment's column in the gradebook of Canvas or Blackboard. `maximum` is empty if the file has none."""
+
+    system: str
+    title: str
+    assignment: str
+    maximum: str
+
+
 @dataclass(frozen=True)
 class ClassList:
-    """The people in a file, its column titles, and warnings about how it was read."""
+    """The people in a file, its columns of grades, and warnings about how it was read."""
 
     people: list[Person]
-    titles: list[str]
+    grade_columns: list[GradeColumn]
     warnings: list[str]
     has_groups: bool
 
@@ -77,6 +98,8 @@ def read_class_list(path: Path) -> ClassList:
         warnings.append(f"{path.name} is not UTF-8, so it was read as Windows-1252. Check names that have accents.")
     is_canvas = {"id", "sis_login_id"} <= table.columns and "Section" in map(str.title, table.titles)
     is_worksheet = "identifier" in table.columns and "id" not in table.columns
+    if is_worksheet and "github_username" in table.columns:
+        return _read_classroom_roster(path.name, table, warnings)
     # Blackboard's "Student ID" is optional, and its archives use the username.
     is_blackboard = "username" in table.columns and bool(table.columns & {"last_access", "availability"})
     is_blackboard &= "id" not in map(str.casefold, table.titles)
@@ -99,13 +122,57 @@ def read_class_list(path: Path) -> ClassList:
             line, cells.get(id_column, ""), display_name(first_name), display_name(last_name), cells["email"],
             _whole_number(cells["id" if is_canvas else "lms_user_id"]), cells["sis_login_id"] or cells["username"],
             cells["id" if is_blackboard else "sis_user_id"], cells["group"],
+            github=_github_username(cells["github_username"], where),
         )  # fmt: skip
         if is_worksheet:
             person = _with_worksheet_columns(person, cells, where)
         _validate(person, where, needs_id=bool(id_column), is_canvas=is_canvas)
         people[person] = None
     _reject_duplicates(path.name, list(people))
-    return ClassList(list(people), table.titles if is_canvas else [], warnings, "group" in table.columns)
+    return ClassList(list(people), _grade_columns(table, is_canvas), warnings, "group" in table.columns)
+
+
+def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> ClassList:
+    """Read a GitHub Classroom roster. Its `name` column is ignored, because students choose their profile names."""
+    people: dict[Person, None] = {}
+    for line, cells in table.rows:
+        where, identifier = f"{file}, line {line}", _whole_number(cells["identifier"])
+        github = _github_username(cells["github_username"], where)
+        if not identifier:
+            warnings.append(f"{where}: skipped {github or 'a row'}, because it is not linked to a roster identifier.")
+            continue
+        person = Person(line, group=cells["group"], github=github, identifier=identifier)
+        if "@" in identifier and " " not in identifier:
+            person = replace(person, email=identifier)
+        elif " " in identifier or "," in identifier:
+            first_name, last_name = _split_name(display_name(identifier))
+            person = replace(person, first_name=first_name, last_name=last_name)
+        else:
+            person = replace(person, login=identifier)
+        _validate(person, where, needs_id=False, is_canvas=False)
+        people[person] = None
+    _reject_duplicates(file, list(people))
+    return ClassList(list(people), [], warnings, "group" in table.columns)
+
+
+def _github_username(text: str, where: str) -> str:
+    """Return a username in lowercase. Students who are asked for it often give a mention or their profile's address."""
+    match = GITHUB_USERNAME.fullmatch(text.casefold())
+    if match is None and text.casefold() not in ("", "-", "n/a"):
+        raise CourseError(f"{where}: {text!r} is not a GitHub username. Correct it, or leave the cell empty.")
+    return match[1] if match else ""
+
+
+def _grade_columns(table: Table, is_canvas: bool) -> list[GradeColumn]:
+    """Find titles such as "Lab 1 (502)" for Canvas and "Lab 1 [Total Pts: 100 Score] |77" for Blackboard."""
+    possible = next((cells for cells in table.records.values() if "points possible" in map(str.casefold, cells)), [])
+    columns = []
+    for title, maximum in zip_longest(table.titles, possible, fillvalue=""):
+        if is_canvas and (match := re.fullmatch(r"(.*) \(\d+\)", title)):
+            columns.append(GradeColumn(CANVAS, title, match[1], maximum))
+        elif match := re.fullmatch(r"(.*) \[Total Pts: ([\d.,]+) Score\] \|\d+", title):
+            columns.append(GradeColumn(BLACKBOARD, title, match[1], match[2]))
+    return columns
 
 
 def _id_column(file: str, table: Table) -> str:
@@ -114,10 +181,12 @@ def _id_column(file: str, table: Table) -> str:
     is_identified = column or table.columns & {"email", "lms_user_id"}
     if not is_identified and "student_number" in table.columns:
         column = "student_number"
+    elif not is_identified and "github_username" in table.columns:
+        column = "github_username"
     elif not is_identified:
         raise CourseError(
             f"{file} is not a class list. Use a gradebook exported from your LMS, a Moodle grading worksheet "
-            f"in English, or a table with the header `{','.join(OWN_COLUMNS)}`."
+            f"in English, a GitHub Classroom roster, or a table with the header `{','.join(OWN_COLUMNS)}`."
         )
     reject_misspelled_columns(file, table, OWN_COLUMNS)
     return column
@@ -137,7 +206,10 @@ def _names(cells: Mapping[str, str], fallback: str) -> tuple[str, str]:
     """Return the first and last name, splitting "Vogl, Ida" or "Ida Vogl" if the table has a single column."""
     if cells["first_name"] or cells["last_name"]:
         return cells["first_name"], cells["last_name"] or cells["full_name"].removeprefix(cells["first_name"]).strip()
-    name = cells["full_name"] or fallback
+    return _split_name(cells["full_name"] or fallback)
+
+
+def _split_name(name: str) -> tuple[str, str]:
     if "," in name:
         last_name, _, first_name = name.partition(",")
     else:
@@ -176,7 +248,7 @@ def _validate(person: Person, where: str, *, needs_id: bool, is_canvas: bool) ->
         raise CourseError(f'{where}: "{person.lms_user_id}" is not a Canvas ID. Export the gradebook again.')
     if re.fullmatch(r"\d[.,]\d+E\+\d+", person.lms_user_id):
         raise CourseError(f'{where}: a spreadsheet has rounded the ID to "{person.lms_user_id}". Format it as text.')
-    if not (person.id or person.email or person.lms_user_id or person.login or person.participant):
+    if not (person.id or person.email or person.lms_user_id or person.login or person.participant or person.identifier):
         raise CourseError(f"{where}: the student has neither an ID nor an email address. Add one or remove the row.")
 
 
@@ -188,7 +260,7 @@ def _reject_duplicates(file: str, people: list[Person]) -> None:
                 f"{file}, lines {first.line} and {person.line}: {person.id or person.name or person.email} is in both "
                 f'"{first.group}" and "{person.group}". Correct or remove one of the rows.'
             )
-    for column in ("id", "lms_user_id", "participant"):
+    for column in ("id", "lms_user_id", "participant", "github"):
         lines: dict[str, int] = {}
         for person in people:
             value = getattr(person, column)

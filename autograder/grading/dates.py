@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from contextlib import suppress
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, time, timedelta, timezone, tzinfo
 
 MONTHS = (
     "january", "february", "march", "april", "may", "june",
@@ -22,6 +22,13 @@ NAMED_MONTH = (
     re.compile(r"(?P<day>\d\d?)(?:st|nd|rd|th|\.)?[ -](?P<month>[a-z]{3,})\.?,?[ -](?P<year>\d{4}|\d\d)"),
     re.compile(r"(?P<month>[a-z]{3,})\.? (?P<day>\d\d?)(?:st|nd|rd|th)?,? (?P<year>\d{4})"),
 )
+# The offsets in hours that each abbreviation may stand for. PST, for example, is also Philippine Standard Time.
+UTC_OFFSETS: dict[str, tuple[float, ...]] = {
+    "UTC": (0,), "GMT": (0,), "CET": (1,), "CEST": (2,), "AEST": (10,), "AEDT": (11,),
+    "EDT": (-4,), "MDT": (-6,), "MST": (-7,), "PDT": (-7,),
+    "AST": (-4, 3), "BST": (1, 6, 11), "CDT": (-5, -4), "CST": (-6, -5, 8), "EST": (-5, 10, 11),
+    "IST": (1, 2, 5.5), "PST": (-8, 8),
+}  # fmt: skip
 
 
 class AmbiguousDate(ValueError):
@@ -61,6 +68,20 @@ def parse_datetime(text: str, day_first: bool | None = None) -> datetime:
         day, hour = day + timedelta(days=1), 0
     offset = "Z" if clock["offset"] in ("z", "utc", "gmt") else clock["offset"] or ""
     return datetime.fromisoformat(f"{day}T{hour:02}:{clock['minute'] or '00'}:{clock['second'] or '00'}{offset}")
+
+
+def possible_times(local: datetime, abbreviation: str, course_zone: tzinfo | None = None) -> list[datetime]:
+    """Return the moments that a time with a zone's abbreviation may mean, earliest first, or none if it is unknown.
+
+    If the course's time zone has one of the abbreviation's offsets at that time, only that reading is returned.
+
+    >>> [str(moment) for moment in possible_times(datetime(2026, 12, 1), "PST")]
+    ['2026-12-01 00:00:00+08:00', '2026-12-01 00:00:00-08:00']
+    """
+    offsets = [timedelta(hours=hours) for hours in UTC_OFFSETS.get(abbreviation, ())]
+    in_course = {local.replace(tzinfo=course_zone, fold=fold).utcoffset() for fold in (0, 1)}
+    fitting = [offset for offset in offsets if offset in in_course]
+    return sorted(local.replace(tzinfo=timezone(offset)) for offset in fitting or offsets)
 
 
 def infer_day_first(values: Iterable[str]) -> bool | None:

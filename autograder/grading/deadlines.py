@@ -27,6 +27,11 @@ ALIASES = {
 }  # fmt: skip
 NUMBER = re.compile(r"\+?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:E[+-]\d+)?")
 FREE_TEXT = re.compile(r"(?:^|_)(?:note|comment|remark|reason|description)s?(?:_|$)")
+# The time zone database accepts these abbreviations, but most people who write them mean a zone with summer time.
+FIXED_ZONES = {
+    "EST": "EST was read as UTC-5 all year. Use a name such as America/New_York to be certain.",
+    "MST": "MST was read as UTC-7 all year. Use a name such as America/Denver to be certain.",
+}
 PENALTY_RULES = (
     "A submission is on time until the end of the grace period or, if there is none, until the deadline. These times\n"
     "are exact, so 23:59 means 23:59:00. Late days are periods of 24 hours that are counted from that moment. The\n"
@@ -86,11 +91,17 @@ def read_deadlines(course: Course) -> Deadlines:
             if (lab, row["student"]) in deadlines.rules:
                 raise CourseError(f"there is already a row for {row['student'] or lab}. Remove one of the two.")
             due, warning = _parse_due(row, day_first)
-            deadlines.rules[lab, row["student"]] = _rule(row, due, deadlines.rules.get((lab, "")))
+            lab_rule = deadlines.rules.get((lab, ""))
+            rule = _rule(row, due, lab_rule)
         except CourseError as error:
             raise CourseError(f"{FILE}, line {line}: {error}") from None
-        if warning:
-            deadlines.warnings.append(f"{FILE}, line {line}: {warning}")
+        warnings = [warning, FIXED_ZONES.get(row["timezone"], "")]
+        if lab_rule and due:
+            if rule.due < lab_rule.due:
+                warnings.append(f"the extension for {row['student']} ends before the class's deadline, which applies.")
+            rule = _no_earlier_than(lab_rule, rule)
+        deadlines.rules[lab, row["student"]] = rule
+        deadlines.warnings.extend(f"{FILE}, line {line}: {text}" for text in warnings if text)
     return deadlines
 
 
@@ -186,6 +197,16 @@ def _zone(name: str) -> ZoneInfo:
         return ZoneInfo(name)
     except (ZoneInfoNotFoundError, OSError, ValueError):  # A zone's name is looked up as a file.
         raise CourseError(f"there is no time zone {name!r}. Use a name such as Europe/Berlin.") from None
+
+
+def _no_earlier_than(lab_rule: Rule, rule: Rule) -> Rule:
+    """Keep an extension from costing points after the class's deadline has been moved past it."""
+    due = max(rule.due, lab_rule.due)
+    grace = max(rule.grace - (due - rule.due), lab_rule.grace - (due - lab_rule.due))
+    if rule.due < lab_rule.due:
+        percent, max_percent = min(rule.percent, lab_rule.percent), min(rule.max_percent, lab_rule.max_percent)
+        rule = replace(rule, percent=percent, max_percent=max_percent)
+    return replace(rule, due=due, grace=grace, extension=due - lab_rule.due)
 
 
 def _rule(row: Mapping[str, str], due: datetime | None, lab_rule: Rule | None) -> Rule:

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from autograder.grading.course import SECRET, Course, CourseError
 from autograder.grading.deadlines import FILE, read_deadlines
 from autograder.grading.gradebook import GradebookError, open_gradebook
-from autograder.grading.nbgrader_scores import unknown_in_deadlines
+from autograder.grading.nbgrader_scores import deadline_warnings
 from autograder.grading.run import worker_count
 from autograder.sandbox.watchdog import format_size
 from ds101.errors import Ds101Error
@@ -100,9 +100,8 @@ def _secret(course: Course) -> Finding:
 
 def _deadlines(course: Course) -> Finding:
     try:
-        deadlines = read_deadlines(course)
-        count = len(deadlines.rules)
-        problems = " ".join([*deadlines.warnings, unknown_in_deadlines(course)]).strip()
+        count = len(read_deadlines(course).rules)
+        problems = " ".join(deadline_warnings(course))
     except Ds101Error as error:
         return False, str(error)
     if problems:

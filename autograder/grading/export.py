@@ -15,10 +15,12 @@ from autograder.grading.gradebook import RecordedSubmission, open_gradebook
 from autograder.grading.group_grades import share_grades
 from autograder.grading.identity import Directory, open_directory
 from autograder.grading.late_penalty import raw_score
-from autograder.grading.lms_tables import FORMATS, FORMULA_PREFIXES, Grades, LabGrade, Table
+from autograder.grading.lms_tables import FORMATS, Grades, LabGrade, Table, format_points
 from autograder.grading.nbgrader_scores import refresh_penalties, submissions_of
 from autograder.grading.placement import Outcome, folder_errors
 from autograder.grading.question_columns import with_questions
+from autograder.grading.scaling import scale_grades
+from autograder.grading.spreadsheet import spreadsheet_cell
 from autograder.grading.submission_files import TIMESTAMP, invalid_folders, submissions
 from autograder.grading.versions import students_by_version, versions_of
 from autograder.grading.worksheets import apply_submission_times
@@ -30,7 +32,14 @@ LATE_WITHOUT_TIME = f"Canvas marked the submission late, but its time is unknown
 
 
 def export(
-    course: Course, name: str = "", system: str = "", outcome: Outcome | None = None, *, by_question: bool = False
+    course: Course,
+    name: str = "",
+    system: str = "",
+    outcome: Outcome | None = None,
+    *,
+    by_question: bool = False,
+    scale: bool = False,
+    out_of: float | None = None,
 ) -> str:
     """Return the grades as CSV.
 
@@ -41,17 +50,22 @@ def export(
             default, the file has every student, with raw grades, penalties and the reasons for manual review.
         outcome: Receives a message about each grade that is missing from a file for an LMS.
         by_question: Whether to add the points for each question. This cannot be combined with `system`.
+        scale: Whether to scale each lab to its maximum grade in the LMS.
+        out_of: The maximum grade to scale every lab to.
 
     Raises:
-        CourseError: The format is unknown, or nothing has been graded.
+        CourseError: The format is unknown, the options contradict each other, or nothing has been graded.
     """
     if system and system not in FORMATS:
         raise CourseError(f"There is no export format {system!r}. Set --format to one of: {', '.join(FORMATS)}.")
     if system and by_question:
         raise CourseError("An LMS imports one grade per lab. Use either --by-question or --format.")
+    if by_question and (scale or out_of is not None):
+        raise CourseError("The points for each question cannot be scaled. Use --by-question on its own.")
     outcome = Outcome() if outcome is None else outcome
     grades, recorded = current_grades(course, [course.lab(name)] if name else course.labs(), outcome)
     with open_directory(course) as directory:
+        grades = scale_grades(directory, grades, system, outcome, scale=scale, out_of=out_of)
         if system:
             return _format_csv(*FORMATS[system](directory, grades, outcome))
         table = _with_versions(_full_table(directory, grades), recorded)
@@ -69,7 +83,8 @@ def current_grades(
         CourseError: None of the labs has been graded.
     """
     with open_directory(course) as directory, folder_errors():
-        apply_submission_times(directory)
+        for problem in apply_submission_times(directory, wanted):
+            outcome.problem(problem)
     for lab in wanted:
         for problem in share_grades(course, lab):
             outcome.problem(problem)
@@ -88,16 +103,6 @@ def current_grades(
                     f"Left out: {folder!r}, which is not a valid student ID. Rename the folder and grade it."
                 )
     return grades, recorded
-
-
-def spreadsheet_cell(value: str | None) -> str:
-    """Prefix an apostrophe to text that a spreadsheet would run as a formula.
-
-    >>> spreadsheet_cell("=HYPERLINK()"), spreadsheet_cell("Ada"), spreadsheet_cell(None)
-    ("'=HYPERLINK()", 'Ada', '')
-    """
-    cell = value or ""
-    return f"'{cell}" if cell.lstrip(" ").startswith(FORMULA_PREFIXES) else cell
 
 
 def _lab_grades(directory: Directory, lab: str, recorded: Mapping[str, RecordedSubmission]) -> dict[str, LabGrade]:
@@ -121,17 +126,13 @@ def _grade(
     raw = sum(raw_score(notebook) for notebook in submission.notebooks)
     penalty = sum(notebook.late_submission_penalty or 0.0 for notebook in submission.notebooks)
     return LabGrade(
-        raw=_format_points(raw),
-        penalty=_format_points(penalty),
-        final=_format_points(max(0.0, raw - penalty)),
-        maximum=_format_points(float(submission.max_score or 0.0)),
+        raw=format_points(raw),
+        penalty=format_points(penalty),
+        final=format_points(max(0.0, raw - penalty)),
+        maximum=format_points(float(submission.max_score or 0.0)),
         held=bool(holds or submission.needs_manual_grade),
         reason=" ".join(dict.fromkeys([*holds, *reasons])),
     )
-
-
-def _format_points(points: float) -> str:
-    return f"{round(points, 2):g}"
 
 
 def _full_table(directory: Directory, grades: Grades) -> Table:

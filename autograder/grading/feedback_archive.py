@@ -29,9 +29,13 @@ INSTRUCTIONS = {
     "canvas": 'In the Canvas assignment, choose "Re-Upload Submissions". Canvas names each page after the submitted '
     "file, so tell your students to change the downloaded file's extension to .html.",
 }
-GROUP_NOTE = "Each group has one file. Canvas gives it to all members only if the assignment is a group assignment."
+GROUP_NOTES = {
+    "canvas": "Each group has one file. Canvas gives it to all members only if the assignment is a group assignment.",
+    "moodle": "Each group has one file, with the group's number. Older versions of Moodle take that number for a "
+    "participant's, so check the students whom Moodle lists before you confirm the upload.",
+}
 GROUP_DIFFERS = (
-    "Canvas shows one page to the whole group, but the members' files, grades, penalties or comments differ. "
+    "{} shows one page to the whole group, but the members' files, grades, penalties or comments differ. "
     "Send their pages yourself."
 )
 
@@ -47,7 +51,7 @@ def write_archive(
         system: One of `RECIPIENTS`.
         out: The console for the table of pages.
         path: The file to write. The default is feedback-LAB-SYSTEM.zip in the course's root.
-        students: The students to include, along with their Canvas groups. By default, everyone is included.
+        students: The students to include, along with those who share their pages. The default is everyone.
 
     Returns:
         The messages for the instructor, with a problem for every submission that was left out.
@@ -71,7 +75,7 @@ def write_archive(
         with open_directory(course) as directory:
             recipients = RECIPIENTS[system](directory, lab, sorted(grades))
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
-        files, left_out = _deliverable(recipients, wanted, withheld, results)
+        files, left_out = _deliverable(recipients, wanted, withheld, results, system)
         entries = [entry for file, members in files.items() for entry in name_pages(file, pages[members[0]]).items()]
         if entries:
             _write_zip(path, dict(entries))
@@ -82,7 +86,7 @@ def write_archive(
         outcome.problem(f"No archive was written, because no page can be returned.{earlier}")
         return outcome
     if any(len(members) > 1 for members in files.values()):
-        outcome.append(GROUP_NOTE)
+        outcome.append(GROUP_NOTES[system])
     outcome.append(f"Wrote {path} with {len(entries)} page{'s' * (len(entries) > 1)}. {INSTRUCTIONS[system]}")
     return outcome
 
@@ -129,7 +133,7 @@ def _result(submission: SubmittedAssignment, recorded: Mapping[str, RecordedSubm
 
 
 def _deliverable(
-    recipients: Recipients, wanted: set[str], withheld: Mapping[str, str], results: Mapping[str, object]
+    recipients: Recipients, wanted: set[str], withheld: Mapping[str, str], results: Mapping[str, object], system: str
 ) -> tuple[dict[str, list[str]], dict[str, list[str]]]:
     """Return the students by file name, and the students who get no file by reason."""
     files, left_out = {}, defaultdict(list)
@@ -141,7 +145,7 @@ def _deliverable(
             continue
         reasons = [withheld.get(member, "") if member in results else UNGRADED for member in members]
         if not any(reasons) and any(results[member] != results[members[0]] for member in members):
-            reasons = [GROUP_DIFFERS]
+            reasons = [GROUP_DIFFERS.format(system.title())]
         if any(reasons):
             left_out[next(filter(None, reasons))] += members
         else:

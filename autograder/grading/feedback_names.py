@@ -1,8 +1,9 @@
 """Name the files of a feedback archive so that Moodle or Canvas gives each one to the right student.
 
 Moodle (`mod/assign/feedback/file/importziplib.php`) splits a name at its underscores and takes the second part as a
-participant number. It verifies nothing else about the student, and a downloaded group submission has the group's number
-in the same place, so a number is only used if it is known to be a participant's.
+number, and verifies nothing else. In a group assignment, `get_participant_mapping` looks it up among the groups, and
+otherwise among the participants. The two kinds of numbers overlap, so an archive never mixes them. Older versions,
+which download a copy of a group's submission for each member, always expect participant numbers.
 
 Canvas (`infer_comment_context_from_filename` in `app/models/abstract_assignment.rb`) takes the first two numeric parts
 as a user ID and an attachment ID, and ignores the file unless that user submitted that attachment. In a group
@@ -20,9 +21,11 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from sqlalchemy import select
+
 from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
 from autograder.grading.course import short_name
-from autograder.grading.identity import Directory, Upload, numeric_lms_id
+from autograder.grading.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.names import name_key
 
 MAX_NAME_LENGTH = 60
@@ -37,8 +40,10 @@ class Recipients:
 
 
 def moodle_recipients(directory: Directory, lab: str, students: Iterable[str]) -> Recipients:
-    """Name one file for each student whose participant number is certain."""
+    """Name one file for each group or, in an individual assignment, for each student whose number is certain."""
     participants = _Participants(directory, lab)
+    if participants.is_by_group():
+        return _moodle_groups(participants, lab, students)
     numbers = {student: participants.numbers(student) for student in students}
     claims = Counter(number for candidates in numbers.values() for number in candidates)
     recipients = Recipients()
@@ -51,6 +56,18 @@ def moodle_recipients(directory: Directory, lab: str, students: Iterable[str]) -
                 "The Moodle participant number is unknown or uncertain. Import a current grading worksheet with "
                 f"`ds101 students WORKSHEET.csv --lab {short_name(lab)}`, and check any --match that contradicts it."
             )
+    return recipients
+
+
+def _moodle_groups(participants: _Participants, lab: str, students: Iterable[str]) -> Recipients:
+    recipients = Recipients()
+    for student in students:
+        if problem := participants.group_problem(student):
+            recipients.unreachable[student] = f"{problem} Send the page yourself."
+            continue
+        (upload,) = participants.uploads[student]
+        name = f"{_letters(upload.name)}_{upload.number}_assignsubmission_file_{_page_name(lab)}"
+        recipients.files[name] = sorted(upload.owners)
     return recipients
 
 
@@ -102,9 +119,27 @@ class _Participants:
         self.worksheet = {number: row for (sheet, number), row in directory.participants().items() if sheet == lab}
         self.uploads = _uploads_by_owner(directory, lab, MOODLE)
         self.names = {row.id: _spellings(row.first_name or "", row.last_name or "") for row in directory.listed()}
+        memberships = directory.session.scalars(select(Membership).where(Membership.lab == lab))
+        self.groups = {row.student: name_key(row.group_name) for row in memberships}
         self.copies = Counter(
             _copy_key(upload) for upload in directory.uploads if (upload.lab, upload.system) == (lab, MOODLE)
         )
+
+    def is_by_group(self) -> bool:
+        """Return whether the archive was numbered by group: it names a known group, or mostly names no student."""
+        uploads = {upload for owned in self.uploads.values() for upload in owned}
+        others = [upload for upload in uploads if not self._names_participant(upload)]
+        return 2 * len(others) > len(uploads) or any(name_key(upload.name) in self.groups.values() for upload in others)
+
+    def group_problem(self, student: str) -> str:
+        """Explain why a student's page cannot be returned to a group's number, if it cannot."""
+        uploads = self.uploads[student]
+        if len(uploads) != 1 or not uploads[0].number.isdigit() or uploads[0].number == "0":
+            return "Moodle expects the number of a group, but the archive had none for this submission."
+        group = name_key(uploads[0].name)
+        if group in self.groups.values() and any(self.groups.get(owner, group) != group for owner in uploads[0].owners):
+            return f"The students who share the upload {uploads[0].label} are not all in that group in Moodle."
+        return ""
 
     def numbers(self, student: str) -> list[str]:
         """Return the numbers that may be a student's."""
@@ -119,9 +154,14 @@ class _Participants:
             return in_worksheet
         return [upload.number] if self._is_personal(upload, student) else []
 
+    def _names_participant(self, upload: Upload) -> bool:
+        if (row := self.worksheet.get(upload.number)) and name_key(row.name) in _member_names(upload):
+            return True
+        return self._is_personal(upload, "")
+
     def _is_personal(self, upload: Upload, student: str) -> bool:
         """Return whether an upload's name shows that its number belongs to a student and not to a group."""
-        if upload.number == "0":  # Moodle's default group has no number.
+        if upload.number == "0" or not upload.number.isdigit():  # Moodle's default group has no number.
             return False
         # Without copies for the other members, "Team-Ida Vogl" may be the name of a group.
         names = _member_names(upload) if self.copies[_copy_key(upload)] > 1 else {name_key(upload.name)}

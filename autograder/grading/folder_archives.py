@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from autograder.grading.archive_names import FOLDER, EntryName, short_number
 from autograder.grading.names import is_lab_title, is_notebook
-from autograder.grading.unpacking import Entry, Files, Submission
+from autograder.grading.placement import Outcome
+from autograder.grading.repository_files import bundle_roots, lab_files
+from autograder.grading.repository_names import is_generic, named_labs
+from autograder.grading.unpacking import Entry, Files, Submission, printable
 
 MAX_WRAPPERS = 8
 Folders = dict[str, dict[str, str]]  # By the folder's name, each file's path in the archive and in the folder.
@@ -42,7 +45,8 @@ def student_folders(paths: Iterable[str], labs: Sequence[str], is_known: Callabl
             names = candidates(inner, depth)
             is_zip = list(inner.values()) == [f"{name}.zip"]
             is_wrapper = (is_single and bool(names)) or sum(map(is_known, names)) > 1
-            if is_wrapper and not is_zip and not is_known(name) and depth < MAX_WRAPPERS:
+            is_own = is_zip or is_known(name) or _is_one_submission(inner.values(), labs, is_known)
+            if is_wrapper and not is_own and depth < MAX_WRAPPERS:
                 yield from descend(inner, depth + 1)
             else:
                 yield name, inner
@@ -54,22 +58,60 @@ def student_folders(paths: Iterable[str], labs: Sequence[str], is_known: Callabl
     return folders
 
 
-def read_folders(files: Files, folders: Folders, lab: str, labs: Sequence[str]) -> list[Submission]:
-    """Return a submission for each folder, and remove the files from `files`."""
+def is_single_folder(name: str, paths: Collection[str], labs: Sequence[str], is_known: Callable[[str], bool]) -> bool:
+    """Return whether an archive is itself one student's folder, so that only its own name can identify the student."""
+    return "" in bundle_roots(paths, labs) or (is_known(name) and _is_one_submission(paths, labs, is_known))
+
+
+def read_folders(
+    files: Files, folders: Folders, lab: str, labs: Sequence[str], strays: Outcome, *, force: bool
+) -> list[Submission]:
+    """Return a submission for each folder, and remove the files from `files`.
+
+    Every repository may have a copy of every lab, so those named after another lab are skipped unless `force` is set.
+    """
     submissions = []
     for name, paths in folders.items():
-        entries, others = [], set()
-        for path, inner in paths.items():
+        entries, others, infos = [], set(), {path: files.pop(path) for path in paths}
+        if (named := named_labs(name, labs)) and lab not in named and not force:
+            strays.problem(f"{printable(name)}: not collected, because it is for {named[0]}. Use --force if it is not.")
+            continue
+        places = lab_files(paths.values(), lab, labs)
+        for path, original in paths.items():
+            if original not in places:
+                continue
+            inner, info = places[original], infos[path]
             top, slash, rest = inner.partition("/")
-            info = files.pop(path)
             if slash and any(other != lab and is_lab_title(top, other) for other in labs) and _has_lab(paths, lab):
                 others.add(top)
             else:
                 inner = rest if slash and is_lab_title(top, lab) else inner
                 entries.append(Entry(info, EntryName(FOLDER, short_number(name), name, inner)))
         notes = [f"{other}/ was ignored, because it is another lab" for other in sorted(others)]
-        submissions.append(Submission(entries, notes=notes))
+        if omitted := len(paths) - len(places):
+            notes.append(f"Ignored {omitted} other file{'s' * (omitted > 1)} of the repository")
+        if entries:
+            submissions.append(Submission(entries, notes=notes))
+        else:
+            strays.problem(f"{printable(name)}: not collected, because it has no files for {lab}.")
     return submissions
+
+
+def _is_one_submission(paths: Collection[str], labs: Sequence[str], is_known: Callable[[str], bool]) -> bool:
+    """Return whether a folder is a copy of the student bundle, or has all its work in one place such as src/."""
+    roots = bundle_roots(paths, labs)
+    places = set(roots[:1])
+    for path in paths:
+        if roots and path.startswith(roots[0]):
+            continue
+        if is_notebook(path) and "/." not in f"/{path}":
+            places.add(path.rpartition("/")[0])
+        elif path.casefold().endswith(".zip"):
+            places.add(path[:-4])
+    if places == {""}:
+        return True
+    names = [name for place in places for name in place.split("/") if name]
+    return len(places - {""}) == 1 and all(is_generic(name, labs) and not is_known(name) for name in names)
 
 
 def _children(files: dict[str, str]) -> Folders:

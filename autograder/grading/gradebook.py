@@ -103,6 +103,12 @@ ARCHIVE = Table(
     Column("manual", JSON, nullable=False),  # the instructor's entries, by nbgrader's column name
 )  # fmt: skip
 
+DUE_DATES = Table(
+    "ds101_due_dates", METADATA,
+    Column("id", String(32), primary_key=True),  # nbgrader's ID of an assignment or a submission
+    Column("value", Text, nullable=False),  # the due date or extension that ds101 last wrote there
+)  # fmt: skip
+
 
 class GradebookError(Ds101Error, RuntimeError):
     """A failure to read or write the gradebook. No partial change is saved, so the command can be run again."""

@@ -39,6 +39,14 @@ class Listing(Record, eq=False):
     successor: Mapped[str] = mapped_column(Text, default="")  # The student's new ID, if it has changed.
 
 
+class GitHubAccount(Record, eq=False):
+    """The GitHub username of a listed student, in lowercase."""
+
+    __tablename__ = "ds101_github_accounts"
+    username: Mapped[str] = mapped_column(String(128), primary_key=True)
+    student: Mapped[str] = mapped_column(String(128))
+
+
 class Upload(Record, eq=False):
     """The files of one student or group for one lab, as collected from an archive."""
 
@@ -103,7 +111,7 @@ class Receipt(Record, eq=False):
     system: Mapped[str] = mapped_column(String(32), primary_key=True)
     number: Mapped[str] = mapped_column(String(32), primary_key=True)
     submitters: Mapped[list[list[str]]] = mapped_column(JSON)  # The name, email address and ID of each.
-    submitted: Mapped[str] = mapped_column(Text)  # In ISO format, with an offset if it is known. May be empty.
+    submitted: Mapped[str] = mapped_column(Text)  # In ISO format, with an offset or a zone's abbreviation, or empty.
 
 
 class Discarded(Record, eq=False):
@@ -150,6 +158,15 @@ class CanvasColumn(Record, eq=False):
     __tablename__ = "ds101_canvas_columns"
     lab: Mapped[str] = mapped_column(String(128), primary_key=True)
     title: Mapped[str] = mapped_column(Text)
+
+
+class LmsMaximum(Record, eq=False):
+    """A lab's maximum grade according to the gradebook of Canvas or Blackboard, as it is written there."""
+
+    __tablename__ = "ds101_lms_maximums"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    system: Mapped[str] = mapped_column(String(32), primary_key=True)
+    points: Mapped[str] = mapped_column(Text)
 
 
 class Directory:
@@ -220,6 +237,8 @@ class Directory:
             row.student = new_id
         for membership in self.session.scalars(select(Membership).where(Membership.student == old_id)).all():
             membership.student = new_id
+        for account in self.session.scalars(select(GitHubAccount).where(GitHubAccount.student == old_id)).all():
+            account.student = new_id
         for upload in self.uploads:
             if upload.chosen_owners and old_id in upload.chosen_owners:
                 upload.chosen_owners = [

@@ -2,7 +2,7 @@
 
 The due date, the extension and the penalty are written to nbgrader's gradebook, and its `AssignLatePenalties` calls
 `LatePenalty`, so nbgrader's commands and formgrader show the same values. A lab that is not in `deadlines.csv` has no
-penalties. Its due date is left unchanged, because the instructor may have set it in formgrader.
+penalties.
 """
 
 from __future__ import annotations
@@ -14,9 +14,11 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from nbgrader.api import SubmittedNotebook
 from nbgrader.plugins import BasePlugin
+from sqlalchemy.orm import object_session
 
 from autograder.grading.course import Course
 from autograder.grading.deadlines import Rule, as_utc, read_deadlines
+from autograder.grading.nbgrader_dates import show_dates
 
 DAY = timedelta(days=1)
 
@@ -67,14 +69,10 @@ def raw_score(submitted: SubmittedNotebook) -> float:
 def set_penalty(submitted: SubmittedNotebook, rule: Rule | None) -> None:
     """Store the due date, the extension and the penalty in nbgrader's columns."""
     submission = submitted.assignment
-    if rule is None:
-        submission.extension = submitted.late_submission_penalty = None
-        return
-    due = (rule.due - rule.extension).replace(tzinfo=None)
-    if submission.assignment.duedate != due:
-        submission.assignment.duedate = due
-    submission.extension = rule.extension or None
-    submitted.late_submission_penalty = penalty(rule, submission.timestamp, raw_score(submitted)) or None
+    if session := object_session(submission):
+        show_dates(session, submission, rule)
+    points = penalty(rule, submission.timestamp, raw_score(submitted)) if rule else 0
+    submitted.late_submission_penalty = points or None
 
 
 class LatePenalty(BasePlugin):
@@ -86,7 +84,8 @@ class LatePenalty(BasePlugin):
         rule = read_deadlines(Course.of(self.config)).rule(caller.assignment_id, student_id)
         if rule is None:
             return None
-        moment = (rule.due + timedelta(seconds=total_seconds_late)).replace(tzinfo=None)
+        # `total_seconds_late` may be relative to a due date that was edited in formgrader.
+        moment = caller.gradebook.find_submission(caller.assignment_id, student_id).timestamp
         return penalty(rule, moment, score) or None
 
 

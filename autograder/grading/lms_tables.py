@@ -11,8 +11,12 @@ from autograder.grading.course import CourseError, short_name
 from autograder.grading.identity import CanvasColumn, Directory, full_name
 from autograder.grading.names import name_key
 from autograder.grading.placement import Outcome
+from autograder.grading.spreadsheet import spreadsheet_cell
 
-FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
+WORKSHEET_ADVICE = (
+    'When you upload the worksheet, select "Allow updating records that have been modified more recently in Moodle '
+    'than in the spreadsheet". Otherwise, Moodle skips every student who already has a grade or a feedback file.'
+)
 
 
 class LabGrade(NamedTuple):
@@ -33,6 +37,11 @@ class LabGrade(NamedTuple):
 
 Grades = Mapping[str, Mapping[str, LabGrade]]  # By lab and student.
 Table = tuple[list[str], list[list[str]]]
+
+
+def format_points(points: float) -> str:
+    """Round points to two decimal places, and omit trailing zeros."""
+    return f"{round(points, 2):.12g}"
 
 
 def for_canvas(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
@@ -90,12 +99,12 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
     """Build a grading worksheet for one Moodle assignment, which finds students by their participant numbers."""
     if len(grades) > 1:
         raise CourseError("A grading worksheet is for one lab. Run `ds101 export LAB --format moodle-worksheet`.")
-    ((lab, by_student),) = grades.items()
+    (lab,) = grades
     participants = {number: row for (sheet, number), row in directory.participants().items() if sheet == lab}
     students = {number: row.student for number, row in participants.items() if row.student in directory.students}
     for upload in directory.uploads:
         is_individual = len(upload.owners) == 1 and upload.owners[0] in directory.students
-        if (upload.lab, upload.system) != (lab, MOODLE) or not is_individual:
+        if (upload.lab, upload.system) != (lab, MOODLE) or not is_individual or not upload.number.isdigit():
             continue
         # The number of a group is not a participant number, and might be that of another student.
         row, owner = participants.get(upload.number), directory.students[upload.owners[0]]
@@ -109,13 +118,7 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
         rows.append([f"Participant {number}", name or student_id, *_published(grades, student_id), ""])
     advice = f"has no participant number. Run `ds101 students WORKSHEET.csv --lab {short_name(lab)}`"
     _report(directory, grades, set(students.values()), advice, outcome, needs_listing=False)
-    maximums = {float(grade.maximum) for grade in by_student.values() if grade.maximum}
-    in_moodle = {row.maximum.replace(",", ".") for row in participants.values() if row.maximum}
-    if len(maximums) == 1 and in_moodle and in_moodle not in ({f"{max(maximums):.2f}"}, {f"{max(maximums):g}"}):
-        outcome.append(
-            f"{lab} has {max(maximums):g} points, but the maximum grade in Moodle is {max(in_moodle)}. "
-            "Change it in Moodle."
-        )
+    outcome.append(WORKSHEET_ADVICE)
     return ["Identifier", "Full name", "Grade", "Last modified (grade)"], rows
 
 
@@ -136,7 +139,7 @@ def _unique(identifiers: Mapping[str, str]) -> dict[str, str]:
     return {
         student_id: value
         for student_id, value in identifiers.items()
-        if value and counts[value.casefold()] == 1 and not value.startswith(FORMULA_PREFIXES)
+        if value and counts[value.casefold()] == 1 and spreadsheet_cell(value) == value
     }
 
 

@@ -18,7 +18,7 @@ from autograder.grading.course import CourseError, short_name
 from autograder.grading.group_matching import Match, extend_to_groups
 from autograder.grading.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.names import loose_name_key, name_key
-from autograder.grading.student_index import StudentIndex
+from autograder.grading.student_index import RepositoryOwners, StudentIndex
 
 GROUP_WORD = re.compile(r"\d|\b(?:team|group|gruppe|groupe|grupo)\b", re.IGNORECASE)
 
@@ -42,7 +42,7 @@ def record_answer(directory: Directory, upload: Upload, students: Iterable[str])
     Raises:
         CourseError: A student is not on the class list, or the answer contradicts a Canvas ID.
     """
-    owners = sorted({_find_listed(directory, text) for text in students})
+    owners = sorted({find_listed(directory, text) for text in students})
     if problem := _contradiction(directory, upload, owners):
         raise CourseError(f"{upload.label} cannot be matched: {problem}. If that is wrong, correct the class list.")
     upload.chosen_owners = owners
@@ -56,7 +56,8 @@ def format_question(upload: Upload, match: Match) -> str:
     )
 
 
-def _find_listed(directory: Directory, text: str) -> str:
+def find_listed(directory: Directory, text: str) -> str:
+    """Return the listed student who has this ID or email address, or raise `CourseError`."""
     if directory.is_listed(text):
         return text
     similar = [
@@ -96,6 +97,10 @@ class _Matcher:
         self.declared = {lab: directory.declared_groups(lab) for lab in {upload.lab for upload in directory.uploads}}
         self.submitters = {
             upload: receipt.submitters for upload in directory.uploads if (receipt := directory.receipt(upload))
+        }
+        self.assignments = {
+            lab: self.index.shared_assignments((each.name for each in directory.uploads if each.lab == lab), lab)
+            for lab in {upload.lab for upload in directory.uploads if upload.system == FOLDER}
         }
         self.by_canvas_id: dict[str, list[str]] = defaultdict(list)
         self.first_last: dict[str, set[str]] = defaultdict(set)
@@ -176,8 +181,10 @@ class _Matcher:
             found = (self.index.by_submitter(*submitter) for submitter in submitters)
             return sorted({students.pop() for students in found if len(students) == 1}) or None
         members = self._group_members(upload)
-        if upload.system in (FOLDER, BLACKBOARD) and (named := self.index.by_identifier(upload.name)):
+        if named := self._by_identifier(upload):
             return list(named) if len(named) == 1 and (not members or members == list(named)) else None
+        if owners := self._by_repository(upload).owners:
+            return sorted(owners)
         if upload.system == CANVAS:
             holders = self.by_canvas_id.get(upload.number, [])
             if len(holders) == 1 and holders[0] not in members:
@@ -186,6 +193,21 @@ class _Matcher:
         if upload.system == MOODLE and row and row.fits(upload) and is_listed(row.student):
             return [row.student]
         return members or None
+
+    def _by_identifier(self, upload: Upload) -> set[str]:
+        if upload.system == FOLDER:
+            return self.index.by_folder(upload.name)
+        return self.index.by_identifier(upload.name) if upload.system == BLACKBOARD else set()
+
+    def _by_repository(self, upload: Upload) -> RepositoryOwners:
+        """Read a folder's name as that of a repository, unless it is the name of a student or a group."""
+        if upload.system != FOLDER or self.index.by_name(upload.name) or self._is_group_name(upload):
+            return RepositoryOwners(frozenset(), frozenset())
+        return self.index.by_repository(upload.name, upload.lab, self.assignments[upload.lab])
+
+    def _is_group_name(self, upload: Upload) -> bool:
+        names = [*(self.declared[upload.lab] or ()), *self.groups.get(upload.lab, ()), *self.groups.get("", ())]
+        return name_key(upload.name) in map(name_key, names)
 
     def _unknown_members(self, upload: Upload) -> str:
         """Describe the members of a Gradescope group who get no grade because they cannot be identified."""
@@ -222,8 +244,10 @@ class _Matcher:
         if submitters := self.submitters.get(upload):  # A name is only a hint when the archive's ID is unknown.
             hints = (self.similar.get(loose_name_key(name), set()) for name, _, _ in submitters)
             return set().union(*hints), False
-        if upload.system in (FOLDER, BLACKBOARD) and (named := self.index.by_identifier(upload.name)):
+        if named := self._by_identifier(upload):
             return {*named, *self._group_members(upload)}, False
+        if candidates := self._by_repository(upload).candidates:
+            return set(candidates), False
         is_last_first = upload.system == CANVAS or self.is_last_first or "," in upload.name
         index = self.last_first if is_last_first else self.first_last
         # An earlier match stays a candidate, so that it survives when the student's name changes.

@@ -19,6 +19,7 @@ from autograder.grading.course import Course
 from autograder.grading.deadlines import FILE, read_deadlines
 from autograder.grading.gradebook import Gradebook, open_gradebook
 from autograder.grading.late_penalty import set_penalty
+from autograder.grading.nbgrader_dates import unused_dates
 from autograder.grading.score_validation import database_text
 from autograder.grading.source import Source
 from autograder.jobs import QuestionGrade
@@ -41,6 +42,14 @@ def refresh_penalties(book: Gradebook, lab: str) -> None:
         for submission in submissions_of(session, lab):
             for notebook in submission.notebooks:
                 set_penalty(notebook, deadlines.rule(lab, submission.student_id))
+
+
+def deadline_warnings(course: Course, lab: str = "") -> list[str]:
+    """Return the warnings about `deadlines.csv`, and about the unused dates of one lab or of all labs."""
+    deadlines = read_deadlines(course)
+    with open_gradebook(course) as book, book.transaction() as session:
+        unused = list(unused_dates(session, deadlines, lab))
+    return list(filter(None, [*deadlines.warnings, unknown_in_deadlines(course), *unused]))
 
 
 def unknown_in_deadlines(course: Course) -> str:

@@ -107,7 +107,8 @@ def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
         for problem in copy_within_groups(directory, lab):
             outcome.problem(problem)
     try:
-        apply_submission_times(directory)
+        for problem in apply_submission_times(directory):
+            outcome.problem(problem)
     except CourseError as error:  # An invalid deadlines.csv must not hide the report of what has been done.
         outcome.problem(str(error))
 

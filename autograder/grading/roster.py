@@ -2,18 +2,28 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter, defaultdict
 from pathlib import Path
 
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
+from autograder.grading.archive_names import CANVAS
 from autograder.grading.class_lists import ClassList, Person, read_class_list
 from autograder.grading.course import Course, CourseError
-from autograder.grading.identity import CanvasColumn, Directory, Membership, Participant, full_name, open_directory
+from autograder.grading.identity import (
+    CanvasColumn,
+    Directory,
+    GitHubAccount,
+    LmsMaximum,
+    Membership,
+    Participant,
+    full_name,
+    open_directory,
+)
 from autograder.grading.locking import lock_course
 from autograder.grading.names import is_lab_title, mentions_lab, name_key, safe_id
 from autograder.grading.placement import Ask, Outcome, conclude, folder_errors, reconcile
+from autograder.grading.student_index import StudentIndex
 from autograder.grading.worksheets import UNKNOWN_LAB, assign_worksheets
 
 
@@ -39,6 +49,7 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
         named = [name for name in course.labs() if mentions_lab(path.name, name)]
         lab = named[0] if len(named) == 1 else ""
     with lock_course(course), open_directory(course) as directory, folder_errors():
+        people = _resolve_identifiers(directory, path.name, people, class_list.warnings)
         enrollment = _Enrollment(directory, path.name, people)
         student_ids = enrollment.enroll_all()
         outcome = Outcome([f"{len(people)} student{'' if len(people) == 1 else 's'}, {enrollment.added} new."])
@@ -47,7 +58,8 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
             lab = _save_worksheet(directory, lab, student_ids)
         if class_list.has_groups:
             _save_groups(directory, lab, student_ids)
-        _save_canvas_columns(directory, class_list)
+        _save_grade_columns(directory, class_list)
+        _save_accounts(directory, student_ids, outcome)
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
     return outcome
@@ -131,7 +143,7 @@ class _Enrollment:
             self.warnings.append(f"{student_id} is now called {person.id}.")
             student_id = person.id
         if not student_id:
-            is_identified = person.id or person.email or person.lms_user_id or person.login
+            is_identified = person.id or person.email or person.lms_user_id or person.login or person.identifier
             if not is_identified and (not person.name or self.index["name", name_key(person.name)]):
                 earlier = directory.session.query(Participant).filter_by(number=person.participant, name=person.name)
                 return next((row.student for row in earlier if person.name), "")
@@ -190,9 +202,48 @@ def _save_groups(directory: Directory, lab: str, student_ids: dict[Person, str])
             directory.session.add(Membership(lab, student_id, person.group))
 
 
-def _save_canvas_columns(directory: Directory, class_list: ClassList) -> None:
-    assignments = [match for title in class_list.titles if (match := re.fullmatch(r"(.*) \(\d+\)", title))]
+def _save_grade_columns(directory: Directory, class_list: ClassList) -> None:
     for lab in directory.course.labs():
-        titles = [match[0] for match in assignments if is_lab_title(match[1], lab)]
-        if len(titles) == 1:
-            directory.session.merge(CanvasColumn(lab, titles[0]))
+        columns = [column for column in class_list.grade_columns if is_lab_title(column.assignment, lab)]
+        if len(columns) == 1:
+            directory.session.merge(LmsMaximum(lab, columns[0].system, columns[0].maximum))
+            if columns[0].system == CANVAS:
+                directory.session.merge(CanvasColumn(lab, columns[0].title))
+
+
+def _resolve_identifiers(directory: Directory, file: str, people: list[Person], warnings: list[str]) -> list[Person]:
+    """Replace the rows of a GitHub Classroom roster with the listed students whom they refer to."""
+    index, has_class_list = StudentIndex(directory), bool(directory.listed())
+    matches = {
+        person: index.by_identifier(text) or index.by_lms_id(text) or index.by_name(text)
+        for person in people
+        if (text := person.identifier)
+    }
+    claims = Counter(student for students in matches.values() for student in students)
+    resolved = []
+    for person in people:
+        students, where = sorted(matches.get(person, ())), f"{file}, line {person.line}"
+        if len(students) > 1 or (students and claims[students[0]] > 1):
+            warnings.append(
+                f"{where}: skipped {person.identifier}, who may be {' or '.join(students)} or share that name. "
+                "Put this student's GitHub username in a github_username column of your class list."
+            )
+        elif students:
+            resolved.append(Person(person.line, id=students[0], group=person.group, github=person.github))
+        else:
+            if person.identifier and has_class_list:
+                warnings.append(f"{where}: {person.identifier} was not found on the class list by ID, address or name.")
+            resolved.append(person)
+    return resolved
+
+
+def _save_accounts(directory: Directory, student_ids: dict[Person, str], outcome: Outcome) -> None:
+    accounts = {person.github: student_id for person, student_id in student_ids.items() if person.github and student_id}
+    for account in directory.session.scalars(select(GitHubAccount)).all():
+        if accounts.get(account.username, account.student) != account.student:
+            outcome.append(
+                f"The GitHub username {account.username} moved from {account.student} to {accounts[account.username]}."
+            )
+    directory.session.execute(delete(GitHubAccount).where(GitHubAccount.student.in_(accounts.values())))
+    for username, student_id in accounts.items():
+        directory.session.merge(GitHubAccount(username, student_id))

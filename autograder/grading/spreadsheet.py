@@ -1,4 +1,4 @@
-"""Read CSV tables as Excel, an LMS or a text editor saves them.
+"""Read CSV tables as Excel, an LMS or a text editor saves them, and escape cells for spreadsheets.
 
 The encoding, the delimiter and the position of the header are detected. Columns are identified by name.
 """
@@ -23,6 +23,11 @@ MAX_BYTES = 20 << 20
 MAX_TITLE_LINES = 100
 WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx and .ods; .xls
 INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\u200e\u200f\u2060"))
+FORMULA_SIGN = r"[-=+@－＝＋＠]"
+# A spreadsheet that splits at another delimiter ignores our quotation marks, so a cell may start after any delimiter.
+FORMULA_START = re.compile(
+    rf'(?:^|(?<=[,;|\t\r\n]))(?=[\s"]*{FORMULA_SIGN})|(?<= )(?="*{FORMULA_SIGN}\S)|^(?= *[\t\r])'
+)
 
 
 class Row(NamedTuple):
@@ -47,6 +52,7 @@ class Table:
         rows: The records that are not empty.
         ignored: The titles of the other columns that contain values.
         guessed_encoding: Whether the file was read as Windows-1252 because it is not valid Unicode.
+        records: All cells of each row, by line.
     """
 
     titles: list[str]
@@ -54,6 +60,7 @@ class Table:
     rows: list[Row]
     ignored: list[str]
     guessed_encoding: bool
+    records: dict[int, list[str]]
 
 
 def read_table(path: Path, columns: Collection[str], aliases: Mapping[str, str]) -> Table:
@@ -76,11 +83,11 @@ def read_table(path: Path, columns: Collection[str], aliases: Mapping[str, str])
     names = {**{column: column for column in columns}, **aliases}
     start, delimiter = _find_header(lines, names)
     if not delimiter:
-        return Table([], set(), [], [], guessed)
+        return Table([], set(), [], [], guessed, {})
     records = _records(path.name, lines, start, delimiter)
     _, titles = next(records)
     positions = _positions(path.name, titles, names)
-    rows, used = [], set[int]()
+    rows, used, by_line = [], set[int](), {}
     for line, cells in records:
         if not any(cells) or cells == titles:
             continue
@@ -92,10 +99,20 @@ def read_table(path: Path, columns: Collection[str], aliases: Mapping[str, str])
         values = {column: cells[index] for column, index in positions.items() if index < len(cells)}
         if any("\n" in value and delimiter in value for value in values.values()):
             raise CourseError(f"{path.name}, line {line}: a cell spans several rows. Check the quotation marks.")
+        by_line[line] = cells
         used.update(index for index, cell in enumerate(cells) if cell)
         rows.append(Row(line, {column: " ".join(values.get(column, "").split()) for column in columns}))
     ignored = [titles[index] for index in sorted(used - set(positions.values()))]
-    return Table(titles, set(positions), rows, ignored, guessed)
+    return Table(titles, set(positions), rows, ignored, guessed, by_line)
+
+
+def spreadsheet_cell(value: str | None) -> str:
+    """Put an apostrophe before any text that a spreadsheet would run as a formula, whichever delimiter it splits at.
+
+    >>> spreadsheet_cell("=HYPERLINK()"), spreadsheet_cell("Pell;=1+1;"), spreadsheet_cell("Jean-Luc")
+    ("'=HYPERLINK()", "Pell;'=1+1;", 'Jean-Luc')
+    """
+    return FORMULA_START.sub("'", value or "")
 
 
 def column_key(title: str) -> str:

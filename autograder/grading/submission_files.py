@@ -17,6 +17,7 @@ from zipfile import BadZipFile, ZipFile
 
 from autograder.grading.course import CourseError
 from autograder.grading.names import is_notebook, mentions_lab
+from autograder.grading.repository_files import lab_files
 from autograder.grading.safe_files import (
     MAX_ENTRIES,
     Unreadable,
@@ -148,7 +149,7 @@ def read_submission(
             # Next to the notebook of another lab, a timestamp says nothing about this lab's folder.
             if loose or not any(map(is_notebook, names)):
                 _read_timestamp(result, student_folder, "")
-        _read_zipped(result)
+        _read_zipped(result, lab, labs)
         usual = f"{lab}/{lab}.ipynb"
         result.choose(usual if usual in result.notebooks else next(iter(result.notebooks), usual))
         if list(result.timestamps) == [""] and set(names) - {*entries, TIMESTAMP}:
@@ -208,15 +209,16 @@ def _read_timestamp(result: Submitted, folder: int, path: str) -> None:
         result.timestamps[path] = str(reason)  # It is then reported like any other invalid timestamp.
 
 
-def _read_zipped(result: Submitted) -> None:
-    """Read the notebooks inside the submission's zip files."""
+def _read_zipped(result: Submitted, lab: str, labs: Collection[str]) -> None:
+    """Read the notebooks inside the submission's zip files, except the course material in a copy of the bundle."""
     damaged = []
     for name, content in result.files.items():
         if not name.casefold().endswith(".zip"):
             continue
         try:
             with ZipFile(BytesIO(content)) as archive:
-                for entry in archive.infolist()[:MAX_ENTRIES]:
+                wanted = lab_files(archive.namelist(), lab, labs)
+                for entry in [entry for entry in archive.infolist() if entry.filename in wanted][:MAX_ENTRIES]:
                     is_copy = {"__MACOSX", ".ipynb_checkpoints"} & set(entry.filename.split("/"))
                     if not is_notebook(entry.filename) or is_copy or len(result.notebooks) >= MAX_NOTEBOOKS:
                         continue

@@ -41,6 +41,12 @@ class Submission:
     submitters: list[list[str]] = field(default_factory=list)  # The name, email address and ID of each.
     submitted: datetime | None = None
     notes: list[str] = field(default_factory=list)
+    zone: str = ""  # The abbreviation of the time zone of `submitted`, if it is ambiguous.
+
+    @property
+    def name(self) -> EntryName:
+        """The parsed name of one file, which has the system, number and name of the submitter."""
+        return self.entries[0].name
 
     @property
     def attachment(self) -> int:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Container
 from datetime import UTC, datetime
 
 from autograder.grading.archive_names import MOODLE
-from autograder.grading.deadlines import read_deadlines
+from autograder.grading.dates import possible_times
+from autograder.grading.deadlines import FILE, read_deadlines
 from autograder.grading.identity import Directory, Participant, Upload
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.submission_files import TIMESTAMP
@@ -35,11 +37,15 @@ def assign_worksheets(directory: Directory) -> None:
                 directory.session.delete(row)
 
 
-def apply_submission_times(directory: Directory) -> None:
+def apply_submission_times(directory: Directory, labs: Container[str] | None = None) -> list[str]:
     """Write the known submission times to `timestamp.txt` and to the gradebook.
 
-    A time without a zone, as Moodle gives it, is taken to be in the zone of the lab's deadline. A timestamp that
-    the instructor wrote is never overwritten.
+    A time without a zone, as Moodle gives it, is taken to be in the zone of the lab's deadline. That zone also decides
+    what an ambiguous abbreviation means. If it cannot, the earliest reading is used, so that no student is penalized
+    by mistake. A timestamp that the instructor wrote is never overwritten.
+
+    Returns:
+        A question about each abbreviation that is still ambiguous, for those of `labs` that have a late penalty.
 
     Raises:
         CourseError: `deadlines.csv` is invalid.
@@ -48,28 +54,47 @@ def apply_submission_times(directory: Directory) -> None:
     participants = directory.participants()
     by_student = {(row.lab, row.student): row for row in participants.values()}
 
-    def time_of(upload: Upload) -> datetime | None:
+    def time_of(upload: Upload) -> tuple[datetime, str] | None:
         if receipt := directory.receipt(upload):
-            return datetime.fromisoformat(receipt.submitted) if receipt.submitted else None
+            text, _, abbreviation = receipt.submitted.partition(" ")
+            return (datetime.fromisoformat(text), abbreviation) if text else None
         row = participants.get((upload.lab, upload.number))
         if row is None or not row.fits(upload):  # The members of a group all have the same time.
             row = by_student.get((upload.lab, upload.owners[0]))
-        return row.submitted if row and upload.system == MOODLE else None
+        return (row.submitted, "") if row and row.submitted and upload.system == MOODLE else None
 
     times = {upload: time for upload in directory.uploads if (time := time_of(upload))}
     if not times:
-        return
+        return []
     deadlines = read_deadlines(directory.course)
-    for upload, time in times.items():
+    unclear: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for upload, (time, abbreviation) in times.items():
         rule = deadlines.rule(upload.lab, upload.owners[0])
         zone = time.tzinfo or (rule.local_zone if rule else UTC)
-        moment = time.replace(tzinfo=zone).astimezone(UTC).replace(tzinfo=None)
-        text = f"{moment} UTC\n"
-        for owner in upload.owners:
-            path = directory.course.folder("submitted") / owner / upload.lab / TIMESTAMP
-            current = path.read_text(encoding="utf-8", errors="replace") if path.is_file() else None
-            if path.parent.is_dir() and current != text and current in (None, upload.timestamp):
-                path.write_text(text, encoding="utf-8")
-                for submission in submissions_of(directory.session, upload.lab, owner):
-                    submission.timestamp = moment
-        upload.timestamp = text
+        earliest, *others = possible_times(time, abbreviation, zone) or [time.replace(tzinfo=zone)]
+        owners = _write_time(directory, upload, earliest.astimezone(UTC).replace(tzinfo=None))
+        if owners and others and rule and rule.percent and (labs is None or upload.lab in labs):
+            unclear[upload.lab, abbreviation] += owners
+    return [
+        f"{lab}: {abbreviation} stands for several time zones, and the deadline is in none of them, so the earliest "
+        f"possible time was used for {', '.join(owners)}. Put the server's zone in the timezone column of {FILE}, "
+        f"or correct each {TIMESTAMP}."
+        for (lab, abbreviation), owners in unclear.items()
+    ]
+
+
+def _write_time(directory: Directory, upload: Upload, moment: datetime) -> list[str]:
+    """Set the submission time of an upload's owners, and return those for whom the instructor has not set one."""
+    text, owners = f"{moment} UTC\n", []
+    for owner in upload.owners:
+        path = directory.course.folder("submitted") / owner / upload.lab / TIMESTAMP
+        current = path.read_text(encoding="utf-8", errors="replace") if path.is_file() else None
+        if not path.parent.is_dir() or current not in (None, upload.timestamp):
+            continue
+        owners.append(owner)
+        if current != text:
+            path.write_text(text, encoding="utf-8")
+            for submission in submissions_of(directory.session, upload.lab, owner):
+                submission.timestamp = moment
+    upload.timestamp = text
+    return owners

@@ -9,7 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 import typer
-from grading_course import LAB, make_course
+from grading_course import LAB, make_course, submit
 from grading_lms import (
     CANVAS_GRADEBOOK,
     MOODLE_GRADEBOOK,
@@ -41,7 +41,7 @@ def course(tmp_path: Path) -> Course:
 
 
 def address(system: str, name: str) -> str:
-    """Return Moodle's participant number, or Canvas's USER/ATTACHMENT."""
+    """Return Moodle's participant or group number, or Canvas's USER/ATTACHMENT."""
     assert re.fullmatch(r"[a-z][\w-]*\.html", name, re.ASCII)
     parts = name.split("_")
     if system == "moodle":
@@ -73,13 +73,31 @@ def delivered(course: Course, system: str, students: Sequence[str] = ()) -> tupl
     return scores, "\n".join(outcome)
 
 
-def test_a_moodle_group_number_is_never_used_as_a_participant_number(course: Course) -> None:
+def test_a_moodle_group_assignment_uses_group_numbers_and_never_participant_numbers(course: Course) -> None:
     enroll(course, MOODLE_GRADEBOOK)
     files = {moodle("Team 3", 811): 1, moodle("Team Ben Kim", 802): 2, moodle("Team-Ben Kim", 803): 3}
     collect_files(course, files, "811=ida,tom", "802=bkim1", "803=bkim2")
-    assert addressed(course, "moodle") == ({}, {"ida", "tom", "bkim1", "bkim2"})
-    enroll(course, WORKSHEET, LAB)
-    assert addressed(course, "moodle") == ({"802": ["tom"], "803": ["ida"], "811": ["bkim2"], "812": ["bkim1"]}, set())
+    expected = {"811": ["ida", "tom"], "802": ["bkim1"], "803": ["bkim2"]}
+    assert addressed(course, "moodle") == (expected, set())
+    enroll(course, WORKSHEET + '"Participant 813","Eve Ng",eve@example.edu,,36.00,-\n', LAB)
+    submit(course, "eve")
+    assert addressed(course, "moodle") == (expected, {"eve"})
+
+
+def test_a_moodle_group_gets_one_page_unless_a_match_contradicts_the_worksheet(course: Course) -> None:
+    rows = (
+        ("13", "Ida Vogl", "Owls"),
+        ("14", "Tom Reyes", "Owls"),
+        ("15", "Ben Kim", "Elks"),
+        ("16", "Wei Li", "Yaks"),
+    )
+    lines = "".join(f"Participant {number},{name},{name[:3].lower()}@x.edu,{group}\n" for number, name, group in rows)
+    enroll(course, f"Identifier,Full name,Email address,Group\n{lines}", LAB)
+    collect_files(course, {moodle("Owls", 12): 1, moodle("Elks", 13): 2}, "13=wei")
+    grade(course)
+    scores, messages = delivered(course, "moodle")
+    assert scores == {"12": 1}
+    assert "wei. The students who share the upload" in messages
 
 
 def test_moodle_uploads_that_are_known_to_be_personal_go_back_to_their_numbers(course: Course) -> None:

@@ -81,6 +81,19 @@ def test_an_extension_moves_the_due_date_and_keeps_the_penalty(tmp_path: Path) -
     assert penalty_of(tmp_path, rows, "bob", "2026-10-15 12:00:00 UTC") == 9
 
 
+@pytest.mark.parametrize("extension", ["2026-10-09 23:59,,,,", "2026-10-09,,0,100,100", "2026-10-13 00:00,,0,,"])
+def test_an_extension_that_ends_before_the_class_deadline_costs_nothing(tmp_path: Path, extension: str) -> None:
+    rows = f"{RULE}lab01,ada,{extension}\n"
+    for timestamp, cost in (("2026-10-12 22:14:00 UTC", 0), ("2026-10-12 22:14:01 UTC", 3)):
+        assert penalty_of(tmp_path, rows, "ada", timestamp) == cost
+    assert ("ends before the class's deadline" in "".join(deadlines(tmp_path).warnings)) == ("10-09" in extension)
+
+
+def test_an_abbreviation_that_is_also_a_zone_is_read_with_a_warning(tmp_path: Path) -> None:
+    (warning,) = deadlines(tmp_path, "lab,due,tz\nlab01,2026-10-12,EST\n").warnings
+    assert "line 2: EST was read as UTC-5 all year" in warning
+
+
 def test_an_extension_can_override_the_penalty(tmp_path: Path) -> None:
     rows = RULE + "lab01-framing,ada,2026-10-13 12:00,UTC,0,100,100\n"
     assert penalty_of(tmp_path, rows, "ada", "2026-10-13 12:00:01 UTC") == 30

@@ -1,0 +1,161 @@
+"""Exported grades have the LMS's scale and the right penalty, and are safe to open and to keep in the clone."""
+
+import csv
+import io
+import shutil
+import subprocess
+from datetime import datetime, timedelta
+from pathlib import Path
+
+import pytest
+from grading_course import LAB, ROOT, make_course
+from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, WORKSHEET, collect_files, column, enroll, exported, grade, moodle
+from hypothesis import given
+from hypothesis import strategies as st
+from nbgrader.api import Gradebook
+
+from autograder.grading.course import Course, CourseError
+from autograder.grading.export import export
+from autograder.grading.nbgrader_scores import deadline_warnings
+from autograder.grading.placement import Outcome
+from autograder.grading.scaling import parse_points
+from autograder.grading.spreadsheet import spreadsheet_cell
+
+pytestmark = pytest.mark.grading
+BLACKBOARD = "Last Name,First Name,Username,Availability,Lab 1 [Total Pts: 72 Score] |77\nVogl,Ida,ida,Yes,\n"
+
+
+@pytest.fixture
+def course(tmp_path: Path) -> Course:
+    return make_course(tmp_path / "course")
+
+
+def set_deadline(course: Course, due: str, zone: str = "", extension: str = "") -> None:
+    rows = f"lab01,,{due},{zone},25\n" + (extension and f"lab01,ida,{extension},,\n")
+    (course.root / "deadlines.csv").write_text(f"lab,student,due,timezone,percent_per_day\n{rows}")
+
+
+def blackboard(date: str) -> dict[str, int | bytes]:
+    prefix = "Lab 1_ida_attempt_2026-10-12-23-58-01"
+    return {f"{prefix}_{NOTEBOOK}": 4, f"{prefix}.txt": f"Name: Ida Vogl (ida)\nDate Submitted: {date}\n\n".encode()}
+
+
+@pytest.mark.parametrize(
+    ("system", "table", "file", "title"),
+    [
+        ("canvas", CANVAS_GRADEBOOK.replace("36.00", "72.00"), f"voglida_5001_70_{NOTEBOOK}", f"{LAB} (88123)"),
+        ("moodle-worksheet", WORKSHEET.replace("36.00", '"72,00"'), moodle("Ida Vogl", 803), "Grade"),
+        ("moodle", WORKSHEET.replace("36.00", "72.00"), moodle("Ida Vogl", 803), LAB),
+        ("", BLACKBOARD, f"ida/{NOTEBOOK}", "lab01_final"),
+    ],
+    ids=["canvas", "worksheet", "moodle", "blackboard"],
+)
+def test_another_maximum_in_the_lms_is_reported_and_can_be_scaled_to(
+    course: Course, system: str, table: str, file: str, title: str
+) -> None:
+    def run(**options: object) -> tuple[list[str], bool]:
+        text = export(course, "lab01", system, outcome := Outcome(), **options)
+        assert ("Allow updating records" in "".join(outcome)) == (system == "moodle-worksheet")
+        return [row[title] for row in csv.DictReader(io.StringIO(text)) if row[title]], "is 72" in "".join(outcome)
+
+    enroll(course, table, LAB)
+    collect_files(course, {file: 3})
+    grade(course)
+    with Gradebook(course.db_url) as book:
+        (submission,) = book.assignment_submissions(LAB)
+        assert submission.max_score == 36
+    assert run() == (["3"], True)
+    assert run(scale=True) == (["6"], False)
+    assert run(out_of=100) == (["8.33"], True)
+
+
+def test_scaling_needs_a_positive_maximum(course: Course) -> None:
+    collect_files(course, {f"ida/{NOTEBOOK}": 3})
+    grade(course)
+    with pytest.raises(CourseError, match="No maximum grade is known"):
+        export(course, "lab01", "canvas", scale=True)
+    with pytest.raises(CourseError, match="positive number"):
+        export(course, "lab01", "canvas", out_of=0)
+    with pytest.raises(CourseError, match="cannot be scaled"):
+        export(course, "lab01", by_question=True, out_of=10)
+
+
+@given(st.integers(0, 10**8), st.sampled_from([",.", ".,", " ,", "'."]), st.booleans())
+def test_a_maximum_is_read_in_any_locale(cents: int, separators: str, is_grouped: bool) -> None:
+    text = f"{cents / 100:{',' * is_grouped}.2f}".translate(str.maketrans(",.", separators))
+    assert parse_points(text) == cents / 100
+
+
+@given(st.lists(st.text(',;|\t\r\n "=+-@a1', max_size=8), min_size=1, max_size=3), st.sampled_from(",;|\t "))
+def test_no_cell_is_a_formula_whichever_delimiter_is_used(row: list[str], delimiter: str) -> None:
+    csv.writer(out := io.StringIO()).writerow(map(spreadsheet_cell, row))
+    for cells in csv.reader(io.StringIO(out.getvalue(), newline=""), delimiter=delimiter):
+        for cell in cells:
+            is_lone_sign = delimiter == " " and len(cell.split()[0] if cell.split() else "") == 1
+            assert is_lone_sign or not cell.strip().startswith(("=", "+", "-", "@"))
+
+
+def test_a_formula_after_a_semicolon_is_escaped_in_the_file(course: Course) -> None:
+    enroll(course, "id,last_name\nida,Pell;=1+1;\n")
+    collect_files(course, {f"ida/{NOTEBOOK}": 3})
+    grade(course)
+    assert "ida,Pell;'=1+1;," in export(course, "lab01")
+
+
+@pytest.mark.parametrize(
+    ("date", "zone", "expected", "is_certain"),
+    [
+        ("October 12, 2026 11:58:01 PM PST", "Asia/Manila", "2026-10-12 15:58:01", True),
+        ("November 1, 2026 1:30:00 AM PST", "America/Los_Angeles", "2026-11-01 09:30:00", True),
+        ("October 12, 2026 11:58:01 PM CDT", "America/Havana", "2026-10-13 03:58:01", True),
+        ("October 12, 2026 11:58:01 PM EDT", "Asia/Manila", "2026-10-13 03:58:01", True),
+        ("October 12, 2026 11:58:01 PM SGT", "Asia/Singapore", "2026-10-12 15:58:01", True),
+        ("October 12, 2026 11:58:01 PM PST", "UTC", "2026-10-12 15:58:01", False),
+    ],
+)
+def test_the_deadlines_zone_decides_what_an_abbreviation_means(
+    course: Course, date: str, zone: str, expected: str, is_certain: bool
+) -> None:
+    set_deadline(course, "2026-10-12 23:59", zone)
+    outcome = collect_files(course, blackboard(date))
+    timestamp = course.folder("submitted") / "ida" / LAB / "timestamp.txt"
+    assert timestamp.read_text() == f"{expected} UTC\n"
+    assert outcome.complete == is_certain == ("several time zones" not in "".join(outcome))
+    timestamp.write_text("2026-10-12 10:00 UTC")
+    assert collect_files(course, blackboard(date)).complete
+
+
+def test_dates_that_were_edited_in_formgrader_are_kept_and_reported(course: Course) -> None:
+    def penalty() -> str:
+        return column(exported(course), "student", "lab01_penalty")["ida"]
+
+    set_deadline(course, "2026-10-11 23:59")
+    collect_files(course, blackboard("October 12, 2026 11:58:01 PM UTC"))
+    grade(course)
+    set_deadline(course, "2026-10-10 23:59")
+    assert (deadline_warnings(course), penalty()) == ([], "2")
+    with Gradebook(course.db_url) as book:
+        assert book.find_assignment(LAB).duedate == datetime(2026, 10, 10, 23, 59)
+        book.update_or_create_assignment(LAB, duedate="2026-10-14 23:59 UTC")
+        book.find_submission(LAB, "ida").extension = timedelta(days=1)
+        book.db.commit()
+    assert penalty() == "2"
+    due_date, extension = deadline_warnings(course, LAB)
+    assert "due date 2026-10-14 23:59 UTC in formgrader, but this is not used" in due_date
+    assert "ida has an extension of 1 day" in extension
+    (course.root / "deadlines.csv").unlink()
+    assert (penalty(), len(deadline_warnings(course))) == ("0", 2)
+    set_deadline(course, "2026-10-14", extension="2026-10-15")
+    assert (deadline_warnings(course), penalty()) == ([], "0")
+
+
+def test_git_ignores_the_files_that_hold_student_data(tmp_path: Path) -> None:
+    private = [
+        "gradebook.csv", "worksheet.csv", "class.csv", "classroom_roster.csv", "Grades-DS101-Lab 1-77.csv", "gc.xls",
+        "grades.csv", "submissions.zip", "lab1.zip", "lab1/Red/a.ipynb", "all.tar.gz", "backup.tgz",
+        "quorums-submissions/quorums-ida/a.ipynb", "downloaded/quorums-ida/a.ipynb", "feedback-lab01-moodle.zip",
+    ]  # fmt: skip
+    shutil.copy(ROOT / ".gitignore", tmp_path)
+    subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
+    command = ["git", "check-ignore", *private, f"labs/{LAB}/data.csv", "solutions/quorums/data.zip"]
+    assert subprocess.run(command, cwd=tmp_path, capture_output=True, text=True).stdout.splitlines() == private
