@@ -103,6 +103,7 @@ class Job:
         parallel_questions: The number of questions to check in parallel.
         imports: The lab's imports. They run before the first cell, in case the student has edited them.
         tests: All ordinary tests. They run even if they are not among `questions`, because one may depend on another.
+        provided: If there are tests, the code of each released cell, which shows what the student did not write.
     """
 
     student: str
@@ -116,6 +117,7 @@ class Job:
     parallel_questions: int = 1
     imports: str = ""
     tests: tuple[CellTest, ...] = ()
+    provided: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -166,7 +168,15 @@ def held_for_review(grade: QuestionGrade, reason: str) -> QuestionGrade:
     """Hold a grade that lost points for manual review. Full points and grades that are already held are unchanged."""
     if grade.points is None or grade.points == grade.max_points:
         return grade
-    reason = f"{reason} The properties that hold are worth {grade.points:g} of {grade.max_points:g}."
+    return held(grade, reason)
+
+
+def held(grade: QuestionGrade, reason: str) -> QuestionGrade:
+    """Hold any grade for manual review, without a retry. The reason is followed by the score, if there is one."""
+    is_test = any(title.endswith(TEST_SUFFIX) for title, _ in grade.verdicts)
+    score = "The test scored" if is_test else "The properties that hold are worth"
+    if grade.points is not None:
+        reason = f"{reason} {score} {grade.points:g} of {grade.max_points:g}."
     notice = f"Held for manual review. {reason}"
     text, html = f"{notice}\n\n{grade.text}", f"<p><b>{escape(notice)}</b></p>{grade.html}"
     return replace(grade, points=None, text=text, html=html, reason=reason, retryable=False)

@@ -8,18 +8,30 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from html import escape
 
-from autograder.jobs import Isolation, Limits, Question, QuestionGrade, Verdict, needs_manual_review, without_verdicts
+from autograder.jobs import (
+    Isolation,
+    Limits,
+    Question,
+    QuestionGrade,
+    Verdict,
+    held,
+    needs_manual_review,
+    without_verdicts,
+)
 from autograder.judge.confirmation import hold_unless_confirmed
-from autograder.judge.connection import student_time
+from autograder.judge.connection import LOADING_TIMEOUT, student_time
 from autograder.judge.errors import HandlerStuck, RemoteError, SandboxLost
 from autograder.judge.evasion_check import evasion
 from autograder.judge.incarnation import memory
+from autograder.judge.remote_functions import DEFAULT_SANDBOX, SandboxRunner
 from autograder.judge.sandbox_pool import SandboxPool, Start
 from autograder.judge.solution import Solution, make_stubs
 from autograder.judge.time_limit import OutOfTime, time_limit
-from autograder.judge.untrusted_text import trust_sources
+from autograder.judge.untrusted_text import printable, trust_sources
 from ds101.errors import Ds101Error, LaunchError
 from ds101.labs import judge
+from ds101.labs.borrowed_code import NOTICE, borrowed_by
+from ds101.labs.isolated_call import Returned
 from ds101.labs.prerequisites import prerequisite_hint
 from ds101.labs.report import Report
 from ds101.labs.specification import find_lab
@@ -33,6 +45,7 @@ INTERNAL_ERROR = "The autograder failed with an internal error ({}). This needs 
 NO_REQUIRED_BEHAVIOR = "The solution never showed any of the behavior that this task requires."
 MISSING_MODULE = re.compile(r"ModuleNotFoundError: (?:No module named|cannot import name) '([\w.]+)'")
 NOT_INSTALLED = "The solution needs {}, which is not installed on the grading machine."
+NOT_INSPECTED = "The solution could not be inspected for library code that solves the task."
 MAX_ERROR_LENGTH = 300  # characters
 VERDICT_NAMES: Mapping[CheckVerdict, Verdict] = {
     CheckVerdict.HOLDS: "holds",
@@ -82,8 +95,11 @@ def judge_in_pool(
             missing = [part for part in question.parts if part not in parts]
             if missing:
                 return needs_manual_review(question, f"The check did not receive {', '.join(missing)}. {NOT_REACHED}")
+            borrowed = _borrowed_code(pool, question)
             report = judge(question.lab, *parts.values(), only=question.only, seed=question.seed, size=question.size)
             grade = _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)))
+        if borrowed and (grade.points != 0 or borrowed != NOT_INSPECTED):
+            return held(grade, borrowed)
         return hold_unless_confirmed(grade, report, pool, question, solution, deadline=started + seconds)
     except OutOfTime:
         waited = student_time.seconds - before if alone else 0.0
@@ -97,6 +113,20 @@ def judge_in_pool(
     except Exception as error:  # A bug in the autograder must not cost the student any points.
         description = f"{type(error).__name__}: {error}"[:MAX_ERROR_LENGTH]
         return without_verdicts(question, None, INTERNAL_ERROR.format(description))
+
+
+def _borrowed_code(pool: SandboxPool, question: Question) -> str:
+    """Return the reason to hold a solution that uses or copies library code, or an empty string."""
+    endpoint = pool.endpoints(question.grade_id)[DEFAULT_SANDBOX]
+    for part in question.parts:
+        match SandboxRunner(endpoint, part).ask(borrowed_by, (), (find_lab(question.lab).name,), LOADING_TIMEOUT):
+            case Returned(value=""):
+                pass
+            case Returned(value=str(phrase)):
+                return NOTICE.format(printable(phrase[:MAX_ERROR_LENGTH]))
+            case _:
+                return NOT_INSPECTED
+    return ""
 
 
 def _check_packages(grade: QuestionGrade) -> QuestionGrade:

@@ -14,14 +14,20 @@ lab01: 0 of 1 points
 - cases.py              checking with generated test cases, and shrinking the first one that fails
 - isolated_call.py      running student code in a separate process, with timeouts
 - checking.py           `check` and `judge`
+- borrowed_code.py      detecting a solution that uses or copies library code that solves a task
+- code_shapes.py        comparing functions regardless of their names and comments
 - export_solution.py    exporting the solution from a notebook that is being graded
 - missing_packages.py   keeping a failed import from aborting its cell during grading
 - graded_kernel.py      the kernel that runs a submission during grading
 - report.py             the report that a student reads
 - prerequisites.py      the note that tells a student to fix an earlier part first
 - formatting.py         formatting bytes, values and call outcomes for reports
+- name_clashes.py       renaming a student's message type that has the name of one of the harness's
 - numbered_requests.py  requests that a client retries until it gets a reply
-- submission.py         loading the parts of a solution from a notebook or a module
+- file_check.py         `ds101 check`, which checks a notebook or a Python file
+- submission.py         running that file's statements to load its parts
+- source_cells.py       reading and parsing that file
+- statement_timeout.py  the time limit for each of its statements
 - own_labs.py           the folders of an instructor's own labs
 - stages/               checking nodes by model checking, in simulation and on real processes
 - labNN/                one package per lab, with its specification and the code that students are given

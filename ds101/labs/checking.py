@@ -6,15 +6,18 @@
 from __future__ import annotations
 
 import time
-from collections import deque
-from collections.abc import Callable, Iterator
+from collections import defaultdict, deque
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ds101.checks.result import CheckResult
+from ds101.checks.result import CheckResult, inconclusive
 from ds101.console import printable
+from ds101.explorer.determinism import allowing_any_set_order
 from ds101.host import Display, notebook_display
+from ds101.labs.borrowed_code import notice_for
 from ds101.labs.cases import judge_by_cases
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
 from ds101.labs.isolated_call import runner_of
@@ -31,6 +34,14 @@ if TYPE_CHECKING:
 REFRESH_INTERVAL = 0.2  # The minimum time in seconds between two progress updates in a notebook.
 ShowReport = Callable[[Report, Property | None], None]  # Receives the report and the property being checked.
 _broken: dict[str, set[str]] = {}  # For each lab, the titles of the properties that failed their most recent check.
+_recorded: ContextVar[dict[str, list[Task]] | None] = ContextVar("recorded", default=None)  # The calls, by lab.
+
+
+class Task(NamedTuple):
+    """The arguments of one call of `check` that select its properties."""
+
+    parts: Parts
+    only: str = ""
 
 
 def judge(
@@ -97,6 +108,9 @@ def check(
     """
     specification, effort = find_lab(lab), Effort(seed, size, replay, seeds=seeds)
     parts = specification.parts_among(solution)
+    if (recorded := _recorded.get()) is not None:
+        recorded[specification.name].append(Task(parts, only))
+        return 0
     if is_graded():
         export_solution(specification, parts)
         return 0
@@ -104,8 +118,24 @@ def check(
     return show_report(lab, *solution, only=only, effort=effort).points
 
 
+@contextmanager
+def recording_checks(lab: Lab) -> Iterator[list[Task]]:
+    """Make `check` test nothing, and collect its calls for this lab instead."""
+    recorded: dict[str, list[Task]] = defaultdict(list)
+    token = _recorded.set(recorded)
+    try:
+        yield recorded[lab.name]
+    finally:
+        _recorded.reset(token)
+
+
 def show_report(lab: str, *solution: Any, only: str, effort: Effort) -> Report:
-    """Check a solution and display the report, which a notebook updates in place and a terminal prints at the end."""
+    """Check a solution, and display the report."""
+    return display_reports(reports(lab, *solution, only=only, effort=effort))
+
+
+def display_reports(partial_reports: Iterable[tuple[Report, Property | None]]) -> Report:
+    """Display a report as it grows, which a notebook does in place and a terminal does at the end."""
     latest: list[tuple[Report, Property | None]] = []
 
     def on_progress(message: str) -> None:
@@ -113,7 +143,7 @@ def show_report(lab: str, *solution: Any, only: str, effort: Effort) -> Report:
             show(replace(latest[-1][0], progress_message=message), latest[-1][1])
 
     with _display() as show, redirect_progress(on_progress):
-        for partial_report, current in reports(lab, *solution, only=only, effort=effort):
+        for partial_report, current in partial_reports:
             report = replace(partial_report, failed_before=_failed_before(partial_report))
             show(report, current)
             latest[:] = [(report, current)]
@@ -138,7 +168,13 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
     """
     specification = find_lab(lab)
     parts = specification.parts_among(solution)
-    asked = _select(specification, parts, only, effort)
+    yield from reports_on(specification, parts, select(specification, parts, only, effort), effort)
+
+
+def reports_on(
+    specification: Lab, parts: Parts, asked: tuple[Property, ...], effort: Effort, explain: bool = True
+) -> Iterator[tuple[Report, Property | None]]:
+    """Yield the partial reports on these properties, as `reports` does. Only `explain` shrinks the first failure."""
     if specification.judging is judge_by_cases and runner_of(*parts.values()):
         preload(runner_of.__module__)  # The parts run in a sandbox, so no local process needs the lab's code.
     else:
@@ -147,6 +183,7 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
     evaluator = specification.judging(parts, asked, effort)
     findings: dict[str, CheckResult] = {}
     first = ""
+    borrowed = notice_for(parts.values(), specification.name)
 
     def report(progress: str = "") -> Report:
         return Report(specification, asked, dict(findings), first, bool(effort.replay), progress, evaluator.runs)
@@ -160,7 +197,7 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
             while (progress := _advance(steps)) != DEFER:
                 yield report(progress), prop
         except StopIteration as stop:
-            findings[prop.title] = stop.value
+            findings[prop.title] = _unscored(stop.value, borrowed) if borrowed else stop.value
         else:
             waiting.append((prop, steps))
             continue
@@ -168,26 +205,41 @@ def reports(lab: str, *solution: Any, only: str = "", effort: Effort) -> Iterato
             # The part has not been written yet, so its other properties get the same result without being checked.
             same_parts = (other.title for other in asked if other.needs == prop.needs)
             findings |= {title: findings[prop.title] for title in same_parts if title not in findings}
-        if not first and findings[prop.title].verdict is Verdict.BROKEN:
+        if explain and not first and findings[prop.title].verdict is Verdict.BROKEN:
             first = prop.title
             yield report("shrinking the counterexample"), prop
-            with allowing_unused_names():
+            with accepting_any_design():
                 findings[first] = evaluator.explain(prop, findings[first])
     yield report(), None
 
 
+def _unscored(result: CheckResult, notice: str) -> CheckResult:
+    """Return the result for a solution that borrows library code, which cannot show that a property holds."""
+    if result.verdict is Verdict.HOLDS:
+        result = inconclusive("This property is not scored, because the solution relies on library code.")
+    return replace(result, note=notice)
+
+
+@contextmanager
+def accepting_any_design() -> Iterator[None]:
+    """Turn off the library's checks for likely slips in a protocol's own tests, which a correct solution can fail."""
+    with allowing_unused_names(), allowing_any_set_order():
+        yield
+
+
 def _advance(steps: Iterator[str]) -> str:
-    with allowing_unused_names():
+    with accepting_any_design():
         return next(steps)
 
 
-def _select(lab: Lab, parts: Parts, only: str, effort: Effort) -> tuple[Property, ...]:
+def select(lab: Lab, parts: Collection[str], only: str, effort: Effort) -> tuple[Property, ...]:
+    """Return the properties that a check of these parts covers."""
     if effort.replay:
         titles = [prop.title for prop in lab.properties if effort.replay.startswith(f"{prop.title} ")]
         return (lab.property(max(titles, key=len, default=effort.replay)),)
     if only and only not in lab.parts:
         return (lab.property(only),)
-    checkable = (prop for prop in lab.properties if parts.keys() >= set(prop.needs))
+    checkable = (prop for prop in lab.properties if set(prop.needs) <= set(parts))
     return tuple(prop for prop in checkable if only in ("", lab.last_part_of(prop)))
 
 

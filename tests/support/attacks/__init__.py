@@ -10,6 +10,8 @@ machine. `tests/grader/attacks/test_attacks.py` runs them through the whole pipe
 - protocol_attacks.py   parts that lie to the judge from inside a sandbox
 - stored_xss.py         outputs, names and messages with active content
 - covert_channels.py    ways for a node to pass data to its next incarnation or to another node
+- borrowed_answers.py   parts that import or copy the working parts of the harness
+- confirmation_attacks.py   parts that tamper with the run that confirms a failure
 """
 
 from __future__ import annotations
@@ -19,7 +21,7 @@ from pathlib import Path
 
 from attacks.attack import Attack, Submission, Targets
 
-MODULES = ("kernels", "notebooks", "protocol_attacks", "stored_xss")
+MODULES = ("borrowed_answers", "kernels", "notebooks", "protocol_attacks", "stored_xss")
 
 
 def attacks(targets: Targets) -> list[Attack]:

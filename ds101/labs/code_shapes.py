@@ -1,0 +1,59 @@
+"""Compare functions by the shape of their bytecode, which has no comments and does not depend on names or strings.
+
+>>> def mean(values):
+...     return sum(values) / len(values) if values else 0
+>>> def average(numbers):  # a renamed copy
+...     return sum(numbers) / len(numbers) if numbers else 0
+>>> shapes_of(mean.__code__) == shapes_of(average.__code__) != set()
+True
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dis import Instruction, get_instructions, hasconst, hasfree, haslocal, hasname
+from types import CodeType
+
+LENGTH = 8  # instructions in a shape
+BOOKKEEPING = {"RESUME", "NOP", "EXTENDED_ARG", "PRECALL", "PUSH_NULL", "COPY_FREE_VARS", "MAKE_CELL", "NOT_TAKEN"}
+SYNONYMS = {"LOAD_METHOD": "LOAD_ATTR", "LOAD_DEREF": "LOAD_GLOBAL"}  # These depend on where a name is defined.
+OPERATORS = {"BINARY_OP", "COMPARE_OP"}
+NAMED = {*hasname, *haslocal, *hasfree}
+
+Shape = tuple[tuple[str, object], ...]
+
+
+def nested_code(code: CodeType) -> Iterator[CodeType]:
+    """Yield a code object and those of the functions and comprehensions inside it."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from nested_code(constant)
+
+
+def instructions_of(code: CodeType) -> list[Instruction]:
+    """Return the instructions that correspond to something in the source code."""
+    return [instruction for instruction in get_instructions(code) if instruction.opname not in BOOKKEEPING]
+
+
+def shapes_of(code: CodeType) -> set[Shape]:
+    """Return the shape of every run of `LENGTH` instructions in a function, including its nested functions."""
+    return {
+        _shape(instructions[start : start + LENGTH])
+        for instructions in map(instructions_of, nested_code(code))
+        for start in range(len(instructions) - LENGTH + 1)
+    }
+
+
+def _shape(instructions: Sequence[Instruction]) -> Shape:
+    """Replace each name with the position of its first use, which keeps the flow of data and survives renaming."""
+    names: dict[object, int] = {}
+
+    def operand(instruction: Instruction) -> object:
+        if instruction.opcode in NAMED:
+            return names.setdefault(instruction.argval, len(names))
+        if instruction.opcode in hasconst:
+            return instruction.argval if isinstance(instruction.argval, int | float) else None
+        return instruction.argrepr if instruction.opname in OPERATORS else None
+
+    return tuple((SYNONYMS.get(each.opname, each.opname), operand(each)) for each in instructions)

@@ -1,0 +1,128 @@
+"""A counterexample costs points only if it also fails as in a notebook, and that second run can never add points."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from attacks.confirmation_attacks import ATTACKS, clock_source
+
+from autograder.gradescope.results import graded
+from autograder.gradescope.settings import Visibility
+from autograder.jobs import Limits, Question, QuestionGrade
+from autograder.judge import confirmation
+from autograder.judge.scoring import judge_question
+from autograder.judge.solution import Solution
+from autograder.mutants import labs, mutants_of, parts_of, reference_source
+from ds101.labs import judge
+from ds101.labs.points import checked_properties
+from ds101.labs.specification import find_lab
+from ds101.labs.stages.evaluator import StageEvaluator
+from ds101.model.code_transfer import dump
+from ds101.trials.generator import GeneratedTrials, TrialGenerator
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.grading, pytest.mark.timeout(1800)]
+SEED = 1_234_567_891
+IN_MEMORY = frozenset({"orders", "simulation"})
+
+
+@pytest.fixture(autouse=True)
+def quick_judge(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make the judge run a few trials, without real processes or shrinking. The confirmation is unaffected."""
+    monkeypatch.setattr(TrialGenerator, "__call__", lambda self, random, _: GeneratedTrials(self, random, 12))
+    monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
+    monkeypatch.setattr("autograder.judge.scoring.judge", lambda *a, **k: judge(*a, **k, worlds=IN_MEMORY))
+
+
+def question_for(lab: str, parts: tuple[Any, ...], only: str = "") -> Question:
+    names = tuple(part.__name__ for part in parts)
+    return Question("check", lab, names, sum(p.points for p in checked_properties(lab, names, only)), SEED, 1, only)
+
+
+def grade_of(lab: str, *parts: Any, only: str = "") -> QuestionGrade:
+    solution = Solution(dump({part.__name__: part for part in parts}), {})
+    return judge_question(question_for(lab, parts, only), solution, Limits())
+
+
+def clock(attack: str) -> Any:
+    names: dict[str, Any] = {"__name__": "__main__"}
+    exec(compile(clock_source(attack), "cell", "exec"), names)
+    return names["LamportClock"]
+
+
+def edited(lab: str, edits: dict[str, str]) -> tuple[Any, ...]:
+    source = reference_source(lab)
+    for old, new in edits.items():
+        assert old in source
+        source = source.replace(old, new)
+    return parts_of(lab, source, "edited")
+
+
+@pytest.mark.parametrize("lab", [lab for lab in labs() if lab != "lab01"])
+def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], int]) -> None:
+    specification, confirmed = find_lab(lab), 0
+    for mutant in (mutant for mutant in mutants_of(lab) if mutant.breaks):
+        task = specification.last_part_of(specification.property(min(mutant.breaks)))
+        grade = grade_of(lab, *parts_of(lab, mutant.source(), mutant.name), only=task)
+        assert "repeated as in a notebook" not in grade.reason, f"{mutant}\n{grade.text}"
+        confirmed += grade.points is not None and grade.points < grade.max_points
+        if confirmed == count(1, 100):
+            break
+    assert confirmed
+
+
+@pytest.mark.parametrize(
+    "bug",
+    ["raise KeyError(post)", "while True: pass", "self.send('nobody', post)", "self.later = lambda: post", "exit()"],
+)
+def test_a_node_that_crashes_or_gets_stuck_gets_a_final_zero(bug: str) -> None:
+    node = edited("lab05", {"self.waiting.append(post)": bug})[-1]
+    grade = grade_of("lab05", node)
+    assert grade.points == 0.0, grade.text
+
+
+def test_a_failure_that_hidden_state_causes_is_held_with_the_score_and_the_counterexample() -> None:
+    hidden = {"self.storage": "vars(__import__('builtins')).setdefault('disks', {}).setdefault(self.id, {})"}
+    controller = edited("lab08", hidden)[0]
+    grade = grade_of("lab08", controller)
+    score = sum(find_lab("lab08").property(title).points for title, verdict in grade.verdicts if verdict == "holds")
+    assert (grade.points, grade.retryable) == (None, False), grade.text
+    assert "hidden state" in grade.reason
+    assert f"worth {score} of {grade.max_points}" in grade.reason
+    assert "replay=" in grade.text
+
+
+@pytest.mark.parametrize("attack", ATTACKS)
+def test_tampering_with_the_confirmation_earns_only_a_hold(attack: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    code, explanation = ATTACKS[attack]
+    if attack == "hangs":
+        monkeypatch.setattr(confirmation, "RERUN_TIMEOUT", 2.0)
+    part = clock(code)
+    grade = grade_of("lab05", part)
+    assert (grade.points, grade.retryable) == (None, False), grade.text
+    assert explanation in grade.reason
+    assert "broken" in dict(grade.verdicts).values()
+    results = graded([question_for("lab05", (part,))], [grade], Visibility.AFTER_PUBLISHED)
+    assert (results["score"], results["extra_data"]) == (0, {"needs_manual_review": True})
+
+
+def test_a_forged_failure_leaves_the_judges_score_unchanged() -> None:
+    forged, plain = (
+        grade_of("lab05", clock(code)) for code in ("send_frames(pack(Returned(to_bytes(True), b'')))", "pass")
+    )
+    assert plain.points is not None
+    assert replace(forged, text="", html="") == replace(plain, text="", html="")
+
+
+def test_the_confirmation_cannot_see_the_seed_or_the_secret(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("DS101_SECRET", "swordfish")
+    snoop = f"""
+        frame, seen = sys._getframe(1), [dict(os.environ), sys.argv]
+        while frame:
+            seen += [value for value in frame.f_locals.values() if isinstance(value, int | str | tuple)]
+            frame = frame.f_back
+        assert "lab05" in seen
+        found = {str(SEED)[::-1]!r}[::-1] in repr(seen) or "swordfish" in repr(seen)
+        send_frames(pack(Returned(to_bytes(found), b"")))
+    """
+    assert "did not fail" in grade_of("lab05", clock(snoop)).reason
