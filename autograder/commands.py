@@ -319,7 +319,7 @@ def release(
 ) -> None:
     """Build the student bundle as a folder and a zip file.
 
-    The bundle contains no solutions and no hidden tests.
+    The bundle contains no reference solutions and no hidden tests, but it includes the code of the checks.
     """
     from autograder.grading.course import open_course
     from autograder.grading.deadlines import format_due_dates, read_deadlines

@@ -1,6 +1,6 @@
 """Build the website, which has the chapters, the labs and the documentation.
 
-`make site` writes it to `build/site`. The notebooks are the ones that students receive, so the site has no solutions.
+`make site` writes it to `build/site`. The notebooks are the ones that students receive, without reference solutions.
 Pages keep their paths from the repository, so the same relative links work in both places.
 """
 
