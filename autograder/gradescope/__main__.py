@@ -60,7 +60,9 @@ def _attempts(
     for is_retry in (False, True):
         fitted = fit_limits(limits, deadline - time.monotonic())
         # Running out of time costs points only if the submission had all the time that `ds101 grade` would give it.
-        job = replace(prepared.job, isolation=isolation, limits=fitted, alone=is_retry and fitted == limits)
+        # For an ordinary test, that is the time limit of a cell, which is never shortened.
+        has_full_time = fitted == limits or all(asked.is_test for asked in prepared.job.questions)
+        job = replace(prepared.job, isolation=isolation, limits=fitted, alone=is_retry and has_full_time)
         result = execute(job)
         grades |= {grade.grade_id: grade for grade in prepared.grades(result)}
         yield list(grades.values()), result.notes

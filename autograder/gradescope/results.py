@@ -23,7 +23,7 @@ STOPPED = (
 )
 WHEN_VISIBLE = {
     Visibility.AFTER_PUBLISHED: "Scores and feedback appear when your instructor publishes the grades.",
-    Visibility.AFTER_DUE_DATE: "Scores and feedback appear after the due date.",
+    Visibility.AFTER_DUE_DATE: "Scores and feedback appear after the due date, or the late due date if there is one.",
 }
 
 

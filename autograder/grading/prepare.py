@@ -16,7 +16,7 @@ from nbformat import NotebookNode
 from autograder.grading.edits import added_text, compare, is_written, name_of
 from autograder.grading.late_penalty import parse_timestamp
 from autograder.grading.notebook_selection import choose_notebook
-from autograder.grading.recovery import recover_code, remove, unchecked_code
+from autograder.grading.recovery import recover_code, remove, unchecked_code, untested_code
 from autograder.grading.score_validation import apply_review_reasons, validate_score
 from autograder.grading.source import Source, log
 from autograder.grading.submission_files import TIMESTAMP, Submitted, read_submission
@@ -25,6 +25,7 @@ from autograder.jobs import Job, Question, QuestionGrade, Result
 from autograder.notebooks.images import embed_images
 from autograder.notebooks.parse import NEW_CELL, UnreadableNotebook, read_notebook
 
+EDITED_LOCKED_CELL = "The student's version of the locked cell below:"
 # The note is stored in the gradebook, and is recognized there by this fragment. Its other wording may change.
 INVALID_TIMESTAMP = f"{TIMESTAMP} can't be read, so"
 INVALID_TIMESTAMP_NOTE = (
@@ -101,6 +102,7 @@ def prepare(source: Source, student: str, submitted: Submitted | None = None) ->
             isolation=source.course.isolation,
             imports=source.imports,
             tests=tuple(source.tests.values()),
+            provided=source.provided,
         )
         return Prepared(job, submitted.digest, submitted.timestamp, (*submitted.notes, *notes), review_reasons)
     return Refused(
@@ -149,6 +151,7 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     notes += [f"{name}: {reason}" for name, reason in review_reasons.items() if reason != MOVED]
     notes += _restore_cells(notebook, source)
     review_reasons.update(unchecked_code(notebook, released, source.checks, submitted.files))
+    review_reasons.update(untested_code(notebook, released, source.tests.values(), submitted.files))
     notebook = source.sanitize(notebook)
     for cell in notebook.cells:
         name = cell.metadata.get("nbgrader", {}).get("grade_id")
@@ -181,7 +184,7 @@ def _restore_cells(notebook: NotebookNode, source: Source) -> Iterator[str]:
             notebook.cells.insert(place, present[name])
         current = present[name]
         if original.metadata.nbgrader.locked and added_text(original.source, current.source):
-            typed = f"The student's version of the locked cell below:\n\n{as_markdown('code', current.source)}"
+            typed = f"{EDITED_LOCKED_CELL}\n\n{as_markdown('code', current.source)}"
             place = next(index for index, cell in enumerate(notebook.cells) if cell is current)
             notebook.cells.insert(place, NEW_CELL["markdown"](typed))
         if current.cell_type != original.cell_type:

@@ -18,6 +18,7 @@ from autograder.grading.course import Course
 from autograder.grading.deadlines import read_deadlines
 from autograder.grading.folders import neutralize_markup
 from autograder.grading.gradebook import open_gradebook
+from autograder.grading.nbgrader_dates import unused_dates
 from autograder.grading.prepare import Prepared, prepare, submission_of
 from autograder.grading.record import Recorder
 from autograder.grading.register import register
@@ -25,6 +26,7 @@ from autograder.grading.run import same_seeds
 from autograder.grading.score_validation import apply_review_reasons, validate_score
 from autograder.grading.source import Source, open_sources
 from autograder.jobs import Question, QuestionGrade, Result, needs_manual_review
+from autograder.judge.cell_test_holds import hold_unclear_tests
 from autograder.judge.cell_tests import grade_test
 from autograder.notebooks.graded import insert_reports, note_version
 from autograder.notebooks.sanitize import sanitize_text_cells
@@ -57,6 +59,8 @@ class SaveJudgedGrades(NbGraderPreprocessor):
                 recorder.write_scores(session, student, prepared, nb, grades)
                 recorder.store_verdicts(session, student, grades)
                 recorder.store_submission(session, student, submitted.digest, notes=submitted.notes)
+                for message in unused_dates(session, recorder.deadlines, source.lab):
+                    self.log.warning(message)
             neutralize_markup(Path(resources["metadata"]["path"]), source.files)
             return _prepare_for_display(nb, source, grades), resources
 
@@ -72,11 +76,12 @@ def _judge(nb: NotebookNode, source: Source, questions: tuple[Question, ...]) ->
     course, checks = source.course, tuple(question for question in intact if not question.is_test)
     judge = import_module("autograder.execute").judge_notebook  # Load the judge only when it is needed.
     grades: tuple[QuestionGrade, ...] = judge(nb, checks, course.limits, course.isolation) if checks else ()
-    grades += tuple(
+    tested = tuple(
         grade_test(question, source.tests[question.grade_id], cells[question.grade_id].outputs)
         for question in intact
         if question.is_test
     )
+    grades += hold_unclear_tests(nb, tuple(source.tests.values()), tested, source.provided)
     result = Result("", source.lab, b"", grades, (), 0.0)
     return tuple(
         validate_score(question, result) if question in intact else needs_manual_review(question, CHANGED)

@@ -6,13 +6,15 @@ code is assigned to its task. Code that the checks cannot have run is a reason f
 
 from __future__ import annotations
 
+import builtins
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 
 from nbformat import NotebookNode
 
 from autograder.grading.edits import collapse_whitespace, compare, is_written, name_of
-from autograder.jobs import Question
+from autograder.jobs import CellTest, Question
+from autograder.judge.interruptions import global_names
 
 DEFINED = re.compile(r"^(?:async\s+)?(?:def|class)\s+(\w+)", re.MULTILINE)
 CHECKED = re.compile(r"\bcheck\(([^()]*?),\s*seed\b")
@@ -55,6 +57,43 @@ def unchecked_code(
             places += [path for path, text in modules.items() if definition.search(text)]
         if places:
             yield question.grade_id, f"There is code for this task in {places[0]}, which the check did not test."
+
+
+def untested_code(
+    notebook: NotebookNode, released: NotebookNode, tests: Collection[CellTest], files: Mapping[str, bytes]
+) -> Iterator[tuple[str, str]]:
+    """Yield each ordinary test that may not see the student's solution, with the reason, like `unchecked_code`."""
+    if not tests:
+        return
+    edits = [compare(cell, released) for cell in notebook.cells]
+    tasks = {name_of(cell) for cell in released.cells if cell.metadata.get("nbgrader", {}).get("solution")}
+    code = [cell for cell in released.cells if cell.cell_type == "code"]
+    given = [*(test.source for test in tests), *(cell.source for cell in code if name_of(cell) not in tasks)]
+    not_asked = set(vars(builtins)).union(*(global_names(source)[0] for source in given))
+    modules = {path: content.decode(errors="replace") for path, content in files.items() if path.endswith(".py")}
+    for test in tests:
+        position = _index(notebook, _cells_named(notebook, test.grade_id)[-1])
+        own = [index for index in range(position) if name_of(edits[index].cell) in tasks]
+        own = [index for index in own if edits[index].cell.cell_type == "code"][-1:]
+        # A test may reach the task above it only through a function that the assignment provides.
+        skeletons = (cell.source for cell in code for index in own if name_of(cell) == name_of(edits[index].cell))
+        asked = (global_names(test.source)[1] - not_asked).union(*map(DEFINED.findall, skeletons))
+        names = "|".join(sorted(asked)) or "(?!)"
+        definition = re.compile(rf"^[ \t]*(?:def|class)\s+(?:{names})\b", re.MULTILINE)
+        assignment = re.compile(rf"^(?:{names}) *=(?!=)", re.MULTILINE)
+        places = [
+            f"cell {index + 1}"
+            for index, edit in enumerate(edits)
+            if index > position or edit.cell.cell_type != "code"
+            if definition.search(edit.added) or (assignment.search(edit.added) and name_of(edit.cell) not in tasks)
+        ]
+        if own and not edits[own[0]].added:  # the task is untouched, so any code next to it may be the solution
+            start = max((index for index in range(own[0]) if edits[index].from_lab), default=0)
+            nearby = (index for index in range(start, position) if name_of(edits[index].cell) not in tasks)
+            places += [f"cell {index + 1}" for index in nearby if CODE.search(edits[index].added)]
+            places += [path for path, text in modules.items() if definition.search(text)]
+        if places:
+            yield test.grade_id, f"There is code for this task in {places[0]}, which the test did not run."
 
 
 def remove(notebook: NotebookNode, cells: Collection[NotebookNode]) -> None:

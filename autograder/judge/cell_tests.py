@@ -12,7 +12,15 @@ from html import escape
 
 from nbformat import NotebookNode
 
-from autograder.jobs import TEST_SUFFIX, CellTest, Question, QuestionGrade, Verdict, needs_manual_review
+from autograder.jobs import (
+    TEST_SUFFIX,
+    CellTest,
+    Question,
+    QuestionGrade,
+    Verdict,
+    needs_manual_review,
+    without_verdicts,
+)
 from autograder.judge.untrusted_text import printable, strip_control
 
 MAX_SHOWN = 6_000  # characters of a cell's output in its report
@@ -24,7 +32,13 @@ HOW_GRADED = "This is an ordinary nbgrader test, which was graded by running the
 
 
 def grade_test(
-    question: Question, test: CellTest, outputs: Sequence[NotebookNode], error: str = "", *, truncated: bool = False
+    question: Question,
+    test: CellTest,
+    outputs: Sequence[NotebookNode],
+    error: str = "",
+    *,
+    truncated: bool = False,
+    alone: bool = True,
 ) -> QuestionGrade:
     """Grade a test cell that has run.
 
@@ -34,7 +48,12 @@ def grade_test(
         outputs: The cell's outputs.
         error: Why the cell failed, if it did, as a phrase such as "timed out". The outputs may not show it.
         truncated: Whether some of the outputs were discarded.
+        alone: True if nothing else was being graded. Otherwise, a timeout may be due to load and costs no points.
     """
+    if error.startswith("timed out") and not alone:
+        return without_verdicts(question, None, f"The test {error}. This needs manual review.")
+    if error == "raised KeyboardInterrupt" and truncated:
+        return needs_manual_review(question, "The test was interrupted because the code printed too much.")
     points, outcome = _score(question.points, list(_counted(test, outputs)), error, truncated)
     if points is None:
         return needs_manual_review(question, f"The test {outcome}, so it needs manual review.")

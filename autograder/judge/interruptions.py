@@ -25,7 +25,9 @@ UNDEFINED = re.compile(r"NameError: name '(\w+)' is not defined")
 
 
 @dataclass(frozen=True)
-class _Cell:
+class Cell:
+    """A code cell of an executed notebook."""
+
     number: int
     binds: frozenset[str]
     uses: frozenset[str]
@@ -46,7 +48,7 @@ def hold_interrupted(
     if all(grade.points in (None, grade.max_points) for grade in grades):
         return tuple(grades)
     code = [(number, cell) for number, cell in enumerate(notebook.cells, 1) if cell.cell_type == "code"]
-    cells = [_Cell(number, *_names(cell.source), _problem(number, cell, notes)) for number, cell in code]
+    cells = [Cell(number, *global_names(cell.source), cell_problem(number, cell, notes)) for number, cell in code]
     numbers = {cell.metadata.get("nbgrader", {}).get("grade_id"): number for number, cell in code}
     defined = {name for cell in cells for name in cell.binds}
     defined |= {name for cell in notebook.cells for name in DEFINITION.findall(cell.source)}  # includes text cells
@@ -55,7 +57,7 @@ def hold_interrupted(
         earlier = [cell for cell in cells if cell.number < numbers.get(question.grade_id, 0)]
         reasons = [
             f"Cell {cell.number} {cell.problem}, and this check depends on it."
-            for cell in sorted(_dependencies(question.parts, earlier), key=lambda cell: cell.number)
+            for cell in sorted(dependencies(question.parts, earlier), key=lambda cell: cell.number)
             if cell.problem
         ]
         reasons += [
@@ -67,9 +69,9 @@ def hold_interrupted(
     return tuple(reviewed)
 
 
-def _dependencies(parts: Sequence[str], cells: list[_Cell]) -> Iterator[_Cell]:
+def dependencies(parts: Sequence[str], cells: list[Cell]) -> Iterator[Cell]:
     """Yield the cells that bind the parts, or any global name that these use, transitively."""
-    binders: dict[str, list[_Cell]] = {}
+    binders: dict[str, list[Cell]] = {}
     for cell in cells:
         for name in cell.binds:
             binders.setdefault(name, []).append(cell)
@@ -82,7 +84,8 @@ def _dependencies(parts: Sequence[str], cells: list[_Cell]) -> Iterator[_Cell]:
                 yield cell
 
 
-def _problem(number: int, cell: NotebookNode, notes: Sequence[str]) -> str:
+def cell_problem(number: int, cell: NotebookNode, notes: Sequence[str]) -> str:
+    """Return why a cell may not have run as it did for the student, as a phrase that follows "Cell 3", or ""."""
     for output in cell.get("outputs", []):
         if output.get("output_type") == "error":
             return f"stopped with {printable(str(output.get('ename'))[:60])}"
@@ -93,14 +96,15 @@ def _problem(number: int, cell: NotebookNode, notes: Sequence[str]) -> str:
     return ""
 
 
-def _names(source: str) -> tuple[frozenset[str], frozenset[str]]:
+def global_names(source: str) -> tuple[frozenset[str], frozenset[str]]:
     """Return the global names that a cell binds or modifies, and those that it uses."""
     try:
         module = symtable.symtable(MAGIC.sub(r"\1pass", source), "cell", "exec")
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         return frozenset(map("".join, BINDING.findall(source))), frozenset()
     binds = {symbol.get_name() for symbol in module.get_symbols() if symbol.is_assigned() or symbol.is_imported()}
-    uses, tables = set(), [module]
+    uses = {name for magic in MAGIC.finditer(source) for name in re.findall(r"\w+", magic[0])}  # as in %time f()
+    tables = [module]
     while tables:
         table = tables.pop()
         uses |= {symbol.get_name() for symbol in table.get_symbols() if symbol.is_global() and symbol.is_referenced()}

@@ -26,6 +26,7 @@ from autograder.jobs import (
     needs_manual_review,
     without_verdicts,
 )
+from autograder.judge.cell_test_holds import hold_unclear_tests
 from autograder.judge.cell_tests import grade_test
 from autograder.judge.errors import ProtocolError
 from autograder.judge.interruptions import hold_interrupted
@@ -60,6 +61,7 @@ def execute(job: Job) -> Result:
     executed = run_notebook(job.notebook, job.files, job.limits, job.isolation, job.imports, sources)
     missing_packages = _missing_packages(executed.notebook)
     tested = tuple(_grade_tests(job, executed))
+    tested = hold_unclear_tests(executed.notebook, job.tests, tested, job.provided, executed.notes)
     if executed.kernel_answered:
         grades = judge_notebook(
             executed.notebook,
@@ -95,7 +97,8 @@ def _grade_tests(job: Job, executed: ExecutedNotebook) -> Iterator[QuestionGrade
         number = numbers.get(question.grade_id, 0)
         if (run := executed.runs.get(number, CellRun())).finished:
             outputs = executed.notebook.cells[number - 1].outputs
-            yield grade_test(question, tests[question.grade_id], outputs, run.error, truncated=run.truncated)
+            test = tests[question.grade_id]
+            yield grade_test(question, test, outputs, run.error, truncated=run.truncated, alone=job.alone)
         else:
             yield needs_manual_review(question, " ".join(executed.notes) or "The test did not run.")
 

@@ -133,7 +133,10 @@ def test_the_scores_equal_those_of_nbgrader(course, tmp_path):
     register(course, stock)
     nbgrader(stock, "autograde", NAME)
     actual = scores(course.db_url)
-    assert actual == scores(f"sqlite:///{stock / 'gradebook.db'}")
+    expected = scores(f"sqlite:///{stock / 'gradebook.db'}")
+    held = {("ada", "prompt"): None, ("ada", "import"): None}  # These fail only because of the grading machine.
+    assert [expected[key] for key in held] == [0, 0]
+    assert actual == expected | held
     assert [actual["ada", name] for name in ("visible", "hidden", "partial", "data", "why")] == [2, 0, 1, 2, None]
 
 
@@ -190,7 +193,7 @@ def test_a_test_can_be_added_to_a_lab_with_checks(tmp_path):
 def grades_of(root, tests, limits):
     with open_source(make_assignment(root, tests), NAME) as source:
         notebook = nbformat.writes(source.released).encode()
-        job = Job("ada", NAME, notebook, (), source.questions, limits, tests=tuple(source.tests.values()))
+        job = Job("ada", NAME, notebook, (), source.questions, limits, alone=True, tests=tuple(source.tests.values()))
     return execute(job).grades
 
 

@@ -1,0 +1,147 @@
+"""Hold the deductions of ordinary nbgrader tests for manual review, unless the student's code ran and is wrong.
+
+The rules are those for checks, with one difference. A failing test, an unanswered task and a provided cell that calls a
+buggy solution all stop with an error. So an error in a cell that the student did not write explains a deduction only if
+the grading machine caused it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from nbformat import NotebookNode
+
+from autograder.jobs import CellTest, QuestionGrade, held_for_review
+from autograder.judge.interruptions import DEFINITION, UNDEFINED, Cell, cell_problem, dependencies, global_names
+from autograder.judge.untrusted_text import printable
+
+# The errors that correct code can raise only because it runs on the grading machine, each with what the code needs.
+MACHINE_ERRORS = {
+    "ModuleNotFoundError": "a package that is not installed on the grading machine",
+    "ImportError": "a package that cannot be imported on the grading machine",
+    "FileNotFoundError": "a file that does not exist on the grading machine",
+    "PermissionError": "a file that it may not use on the grading machine",
+    "StdinNotImplementedError": "keyboard input, which is not available during grading",
+    "URLError": "the network, which is not available during grading",
+    "gaierror": "the network, which is not available during grading",
+}
+STUB_ERRORS = ("NotImplementedError", "NotYet")
+CODE_AFTER_STUB = re.compile(r"^raise (?:NotImplementedError|NotYet)\b.*\n\s*(?:#.*\n\s*)*[^#\s]", re.MULTILINE)
+REPORTS_ON_STDERR = re.compile(r"\b(?:stderr|unittest|logging|warnings)\b")
+STAR_IMPORT = re.compile(r"\bimport\s+\*")
+
+
+@dataclass(frozen=True)
+class _Notebook:
+    """The facts about an executed notebook that decide whether a deduction is final."""
+
+    cells: list[Cell]
+    written: frozenset[int]  # the numbers of the code cells that the student wrote or edited
+    tasks: frozenset[int]  # the numbers of the cells with an nbgrader ID. Of these, students can edit only tasks.
+    star_imports: frozenset[int]  # the numbers of the cells with `from module import *`, which may bind any name
+    misplaced: frozenset[str]  # the names that text cells define
+    removed: frozenset[str]  # the names that only the released notebook defines
+
+
+def hold_unclear_tests(
+    notebook: NotebookNode,
+    tests: Sequence[CellTest],
+    grades: Sequence[QuestionGrade],
+    provided: Collection[str],
+    notes: Sequence[str] = (),
+) -> tuple[QuestionGrade, ...]:
+    """Hold each test that lost points for a reason that may not be a bug in the solution.
+
+    Args:
+        notebook: The executed notebook, with the outputs of its tests.
+        tests: All of its ordinary tests.
+        grades: The grades of some of these tests.
+        provided: The code of each released cell.
+        notes: The notes from running the notebook, which mention timeouts and truncated output.
+    """
+    if all(grade.points in (None, grade.max_points) for grade in grades):
+        return tuple(grades)
+    sources = {test.grade_id: test.source for test in tests}
+    facts = _examine(notebook, sources, provided, notes)
+    numbers = {_name_of(cell): number for number, cell in enumerate(notebook.cells, 1)}
+    reviewed = []
+    for grade in grades:
+        number = numbers.get(grade.grade_id)
+        reasons = _reasons(facts, number, notebook.cells[number - 1], sources[grade.grade_id]) if number else iter(())
+        reason = next(reasons, "")
+        reviewed.append(held_for_review(grade, reason) if reason else grade)
+    return tuple(reviewed)
+
+
+def _examine(
+    notebook: NotebookNode, sources: Mapping[str, str], provided: Collection[str], notes: Sequence[str]
+) -> _Notebook:
+    unedited = {tuple(code.split()) for code in (*provided, "")}
+    cells, written, tasks = [], set(), set()
+    for number, cell in enumerate(notebook.cells, 1):
+        if cell.cell_type != "code":
+            continue
+        test = sources.get(_name_of(cell))
+        binds, uses = global_names(cell.source if test is None else test)
+        error = _error(cell).get("ename")
+        if test is None and tuple(cell.source.split()) not in unedited:
+            written.add(number)
+            is_unanswered = error in STUB_ERRORS and not CODE_AFTER_STUB.search(cell.source)
+            problem = "" if is_unanswered else cell_problem(number, cell, notes)
+        elif error in MACHINE_ERRORS or (test is None and error == "KeyboardInterrupt"):
+            problem = cell_problem(number, cell, notes)
+        else:
+            problem = ""
+        if _name_of(cell):
+            tasks.add(number)
+        cells.append(Cell(number, binds, uses, problem))
+    star_imports = frozenset(
+        cell.number for cell in cells if STAR_IMPORT.search(notebook.cells[cell.number - 1].source)
+    )
+    texts = (cell.source for cell in notebook.cells if cell.cell_type != "code")
+    misplaced = frozenset(name for text in texts for name in DEFINITION.findall(text))
+    released = frozenset(name for code in provided for name in global_names(code)[0])
+    removed = released.difference(*(cell.binds for cell in cells))
+    return _Notebook(cells, frozenset(written), frozenset(tasks), star_imports, misplaced, removed)
+
+
+def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str) -> Iterator[str]:
+    """Yield the reasons to review a test that lost points."""
+    error = _error(test)
+    name, message = str(error.get("ename", "")), str(error.get("evalue", ""))
+    has_work = any(written < number for written in notebook.written)
+    earlier = [cell for cell in notebook.cells if cell.number < number]
+    if "input" in source:  # The test supplies the input, so the solution is meant to ask for it.
+        earlier = [replace(cell, problem="") if cell.problem.startswith("calls input") else cell for cell in earlier]
+    undefined = UNDEFINED.findall(f"{name}: {message}")
+    used = [*global_names(source)[1], *undefined]
+    for cell in sorted(dependencies(used, earlier), key=lambda cell: cell.number):
+        if cell.problem:
+            yield f"Cell {cell.number} {cell.problem}, and this test depends on it."
+    # An unanswered task does not write the file that its test reads.
+    if name in MACHINE_ERRORS and (has_work or name != "FileNotFoundError"):
+        yield f"The code needs {MACHINE_ERRORS[name]} ({name}: {printable(message[:200])})."
+    # Later tasks often reuse a name, such as `answer`, and a task that stopped at its stub binds only some names.
+    elsewhere = notebook.written - notebook.tasks
+    defined = notebook.misplaced.union(*(cell.binds for cell in notebook.cells if cell.number in elsewhere))
+    for missing in undefined:
+        if missing in defined:
+            yield f"The notebook defines {missing}, but it was not defined when this test ran."
+        if missing in notebook.removed and has_work:
+            yield f"The released notebook defines {missing}, but the submission does not. It may have been renamed."
+        for cell in earlier:
+            if cell.problem and cell.number in notebook.star_imports:
+                yield f"Cell {cell.number} {cell.problem}, and it may define {missing}."
+    wrote_to_stderr = any(output.get("name") == "stderr" for output in test.outputs)
+    if wrote_to_stderr and not error and has_work and not REPORTS_ON_STDERR.search(source):
+        yield "The test raised no exception, but the code printed a warning or other text to standard error."
+
+
+def _error(cell: NotebookNode) -> Mapping[str, object]:
+    return next((output for output in cell.get("outputs", []) if output.get("output_type") == "error"), {})
+
+
+def _name_of(cell: NotebookNode) -> str:
+    return str(cell.metadata.get("nbgrader", {}).get("grade_id", ""))
