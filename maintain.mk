@@ -6,7 +6,7 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 # Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
 PARALLEL := --numprocesses 4 --dist loadfile --no-loadscope-reorder
 
-.PHONY: test soak grade mutants lint notebooks coverage pictures cli site serve package bench lock browser sandbox pythons
+.PHONY: test soak grade mutants versions lint notebooks coverage pictures cli site serve package bench lock browser sandbox pythons
 
 test: lint browser sandbox pythons  ## run everything that CI runs
 	$(BIN)/ds101 notebooks --check
@@ -22,6 +22,9 @@ grade: install  ## grade the submissions for a lab: make grade LAB=lab01
 mutants: install  ## run mutation testing for all labs, or for one: make mutants LAB=lab01
 	$(BIN)/python -m autograder.mutants $(LAB)
 	$(BIN)/python -m autograder.mutants --by-rule $(LAB)
+
+versions: install  ## record the trials and points of each lab whose version was raised
+	$(BIN)/python tests/support/lab_digests.py
 
 lint: install  ## check style, formatting, types and imports
 	$(BIN)/ruff check

@@ -8,13 +8,19 @@ from hashlib import sha256
 from importlib import import_module
 from pathlib import Path
 
+from ds101.labs.checks_version import checks_version, is_built_in
+
 MIN_PROSE = 3  # A string with this many words counts as a message instead of test data.
 IGNORED_KEYWORDS = ("title", "display_name", "hint", "points")  # Points are recorded separately.
 DOCUMENTS = (".md", ".svg", ".png", ".jpg", ".jpeg", ".gif", ".pdf")
+# This starts the fingerprints of a built-in lab. Up to release 0.9.0, they had no prefix and covered the lab's code.
+BUILT_IN_PREFIX = "v:"
 
 
 def lab_code(lab: str) -> list[str]:
-    """Return the source of every module that specifies a lab, such as "lab01"."""
+    """Return the source of every module that specifies a lab, such as "lab50", or the version of a built-in lab."""
+    if is_built_in(lab):
+        return [f"{lab} = {checks_version(lab)}"]
     folder = Path(str(import_module(f"ds101.labs.{lab}").__file__)).parent
     return [path.read_text(encoding="utf-8") for path in sorted(folder.rglob("*.py"))]
 

@@ -31,11 +31,11 @@ from traitlets.utils.importstring import import_item
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.edits import name_of
-from autograder.grading.fingerprints import fingerprint, lab_code
+from autograder.grading.fingerprints import BUILT_IN_PREFIX, fingerprint, lab_code
 from autograder.grading.questions import is_autograded, questions_of
 from autograder.jobs import CellTest, Question
 from autograder.sandbox.folders import temporary
-from ds101.labs.checks_version import checks_version
+from ds101.labs.checks_version import checks_version, is_built_in
 from ds101.labs.points import checked_properties
 
 log = logging.getLogger("ds101.grading")
@@ -109,8 +109,18 @@ class Source:
         }
 
     @property
+    def provided(self) -> tuple[str, ...]:
+        """The code of each released cell, if the notebook has ordinary tests."""
+        return tuple(cell.source for cell in self.released.cells if cell.cell_type == "code" and self.tests)
+
+    @property
     def checks_version(self) -> int:
         return checks_version(self.lab)
+
+    @property
+    def is_built_in(self) -> bool:
+        """Whether this is one of ds101's own labs, whose version decides if the grades of its checks are current."""
+        return is_built_in(self.lab) and any(short_name(check.lab) == short_name(self.lab) for check in self.checks)
 
     @cached_property
     def weights(self) -> dict[str, dict[str, int]]:
@@ -125,20 +135,26 @@ class Source:
 
     @cached_property
     def fingerprints(self) -> dict[str, str]:
-        """For each question, a hash of the instructor's code and data that its result depends on."""
+        """For each question, a hash of the instructor's code and data that its result depends on.
+
+        The code and the imports of a built-in lab are left out, so that refactoring them leaves its grades current.
+        """
         locked = [
             cell.source
             for name, cell in self.released_cells.items()
             if cell.cell_type == "code" and cell.metadata.nbgrader.locked and name not in self.weights
         ]
         labs = sorted({short_name(question.lab) for question in self.checks})
-        shared = fingerprint([self.imports, *locked, *(code for lab in labs for code in lab_code(lab))], self.files)
+        imports = "" if self.is_built_in else self.imports
+        shared = fingerprint([imports, *locked, *(code for lab in labs for code in lab_code(lab))], self.files)
         checks = {question.grade_id: fingerprint([repr((shared, question.size))], {}) for question in self.checks}
         # A test is hashed as data, because any string in it may be an expected result.
-        return checks | {
+        tests = {
             name: fingerprint([], {"lab": shared.encode(), "test": test.source.encode()})
             for name, test in self.tests.items()
         }
+        prefix = BUILT_IN_PREFIX if self.is_built_in else ""
+        return {name: prefix + digest[len(prefix) :] for name, digest in (checks | tests).items()}
 
     @cached_property
     def imports(self) -> str:

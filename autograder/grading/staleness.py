@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from enum import Enum
 
 from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.fingerprints import BUILT_IN_PREFIX
 from autograder.grading.gradebook import Gradebook, RecordedGrade, RecordedSubmission, open_gradebook
 from autograder.grading.prepare import submission_of
 from autograder.grading.register import has_other_points
@@ -43,6 +44,11 @@ def lab_change(source: Source, recorded: RecordedSubmission) -> Stale | None:
         return None
     if versions_of(recorded) - {source.checks_version}:
         return Stale.VERSION
+    if source.is_built_in:
+        if any(grades[check.grade_id].size != check.size for check in source.checks):
+            return Stale.CHECKS
+        # The fingerprints of earlier releases cannot be computed again, so for those grades the version decides alone.
+        grades = {name: grade for name, grade in grades.items() if grade.checks.startswith(BUILT_IN_PREFIX)}
     if any(grade.checks not in ("", source.fingerprints[name]) for name, grade in grades.items()):
         return Stale.CHECKS
     return None if all(grade.checks for grade in grades.values()) else Stale.UNKNOWN

@@ -1,9 +1,10 @@
-"""The version of each lab's checks. It increases when a release can give the same solution a lower score.
+"""The version of each built-in lab's checks. It increases whenever a solution's score can change, in either direction.
 
-Every lab starts at version 1, which covers all releases up to 0.5.0. `docs/instructors/setup.md` lists the later ones.
+Stored grades stay current for as long as the version stays the same. Version 1 covers all releases up to 0.5.0, and
+`docs/instructors/setup.md` lists the later ones. `CONTRIBUTING.md` explains how to raise a version.
 
->>> checks_version("lab01"), checks_version("lab01-framing"), checks_version("lab99-our-own")
-(2, 2, 1)
+>>> checks_version("lab01-framing") == VERSIONS["lab01"], checks_version("lab99-our-own")
+(True, 1)
 """
 
 FIRST_VERSION = 1
@@ -11,10 +12,12 @@ VERSIONS = {
     "lab01": 2,
     "lab02": 2,
     "lab03": 2,
+    "lab04": 1,
     "lab05": 2,
     "lab06": 2,
     "lab07": 2,
     "lab08": 2,
+    "lab09": 1,
     "lab10": 2,
     "lab11": 2,
     "lab12": 2,
@@ -25,3 +28,8 @@ VERSIONS = {
 def checks_version(lab: str) -> int:
     """Return the current version of a lab's checks, given the lab's short or full name."""
     return VERSIONS.get(lab.split("-")[0], FIRST_VERSION)
+
+
+def is_built_in(lab: str) -> bool:
+    """Return whether ds101 supplies the checks of a lab, given the lab's short or full name."""
+    return lab.split("-")[0] in VERSIONS

@@ -10,6 +10,7 @@ import pytest
 from grading_course import LAB, calls, make_course, recorded, released, run, scores, submit
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
+from nbgrader_assignments import cell as nbgrader_cell
 from rich.console import Console
 
 from autograder import commands
@@ -18,7 +19,8 @@ from autograder.grading.course import Course, CourseError
 from autograder.grading.edits import name_of
 from autograder.grading.feedback import feedback
 from autograder.grading.fingerprints import fingerprint
-from autograder.grading.gradebook import open_gradebook
+from autograder.grading.gradebook import RELEASES, open_gradebook
+from autograder.grading.gradebook import VERSIONS as FINGERPRINTS
 from autograder.grading.report import write_report
 from autograder.grading.staleness import Stale, lab_change, stale_warnings
 from ds101.labs import specification
@@ -105,8 +107,7 @@ def test_changing_a_written_answers_points_flags_it_without_a_rerun(course) -> N
 
 
 def test_changed_checks_are_flagged_everywhere_and_regraded_only_on_request(course, monkeypatch) -> None:
-    code = source.lab_code("lab01")
-    monkeypatch.setattr(source, "lab_code", lambda _: [*code, "TIMEOUT = 3"])
+    (course.root / "solutions" / LAB / "limits.csv").write_text("3")
     out = Console(file=io.StringIO(), record=True)
     feedback(course, "lab01", out)
     for text in (run(course)[1], out.export_text(), write_report(course, "lab01", None).read_text()):
@@ -114,6 +115,36 @@ def test_changed_checks_are_flagged_everywhere_and_regraded_only_on_request(cour
     assert calls(course) == 1
     run(course, force=True, yes=True)
     assert (stale_warnings(course), manual(course)) == ([], MANUAL)
+
+
+def test_refactoring_a_built_in_lab_leaves_its_grades_current(course, monkeypatch, tmp_path) -> None:
+    change(course, lambda notebook: notebook.cells.append(nbgrader_cell("extra", "pass", grade=True, points=1)))
+    run(course)
+    (tmp_path / "__init__.py").write_text("EVERYTHING = 'moved'")
+    monkeypatch.setattr("ds101.labs.lab01.__file__", str(tmp_path / "__init__.py"))
+    change(course, lambda notebook: notebook.cells.append(nbformat.v4.new_code_cell("import ds101.moved")))
+    assert stale_warnings(course) == []
+    change(course, lambda notebook: cell(notebook, "extra").update(source="assert True"))
+    assert "checks have changed" in stale_warnings(course)[0]
+
+
+def test_an_instructors_lab_follows_its_code(course, monkeypatch, tmp_path) -> None:
+    monkeypatch.delitem(VERSIONS, "lab01")
+    (tmp_path / "__init__.py").write_text("TIMEOUT = 2")
+    monkeypatch.setattr("ds101.labs.lab01.__file__", str(tmp_path / "__init__.py"))
+    run(course, force=True, yes=True)
+    assert stale_warnings(course) == []
+    (tmp_path / "__init__.py").write_text("TIMEOUT = 3")
+    assert "checks have changed" in stale_warnings(course)[0]
+
+
+def test_a_grade_from_an_earlier_release_is_current_only_at_the_same_version(course, monkeypatch) -> None:
+    with open_gradebook(course) as book, book.transaction() as session:
+        for table in (FINGERPRINTS, RELEASES):
+            session.execute(table.update().values(checks="0123456789abcdef" * 4))
+    assert stale_warnings(course) == []
+    monkeypatch.setitem(VERSIONS, "lab01", VERSIONS["lab01"] + 1)
+    assert "another version of the checks" in stale_warnings(course)[0]
 
 
 def test_a_larger_size_counts_as_a_changed_check_and_a_regrade_uses_it(course) -> None:
@@ -155,12 +186,12 @@ def test_a_format_1_gradebook_keeps_its_grades_and_stale_points_are_detected(cou
         for table in ("ds101_mark_versions", "ds101_grade_releases", "ds101_removed_cells"):
             session.connection().exec_driver_sql(f"DROP TABLE {table}")
     before = scores(course)
-    assert "possibly stale grades in lab01-framing for ada" in run(course)[1]
+    assert "stale" not in run(course)[1]
     assert (scores(course), calls(course)) == (before, 1)
     old = recorded(course)["ada"]
     with source.open_source(course, LAB) as lab:
         verdicts = tuple((title, "holds") for title in lab.weights["check-encode"])
-        for points, expected in ((4, Stale.UNKNOWN), (3, Stale.POINTS)):
+        for points, expected in ((4, None), (3, Stale.POINTS)):
             grade = replace(old.grades["check-encode"], verdicts=verdicts, points=points)
             assert lab_change(lab, replace(old, grades=old.grades | {"check-encode": grade})) is expected
 

@@ -99,7 +99,7 @@ def test_older_notebooks_cause_one_warning_and_get_the_same_grades(course) -> No
 
 
 def test_a_lab_at_its_first_version_needs_no_record(course, monkeypatch) -> None:
-    monkeypatch.delitem(VERSIONS, "lab01")
+    monkeypatch.setitem(VERSIONS, "lab01", 1)
     submit(course, "ada", notebook=notebook_at(None))
     assert warnings_in(run(course)[1]) == []
 

@@ -1,0 +1,66 @@
+"""A built-in lab's trials and points change only together with its version."""
+
+import json
+import os
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from lab_digests import RECORD, conflicts, current_digests, digest, record_versions
+from paths import ROOT
+
+from ds101.labs.checks_version import VERSIONS
+from ds101.labs.specification import Lab, find_lab
+from ds101.labs.stages import ModelCheckStage, SimulationStage
+from ds101.labs.stages.student_nodes import nodes_by_name
+from ds101.trials import Trial
+
+
+def test_every_built_in_lab_has_a_version():
+    assert sorted(VERSIONS) == sorted(path.parent.name for path in ROOT.glob("ds101/labs/lab[0-4][0-9]/lab.py"))
+
+
+def test_each_lab_has_the_trials_and_points_of_its_version():
+    record = json.loads(RECORD.read_text(encoding="utf-8"))
+    assert list(conflicts(record, VERSIONS, current_digests())) == []
+    assert [lab for lab in VERSIONS if str(VERSIONS[lab]) not in record.get(lab, {})] == [], "Run `make versions`."
+
+
+@pytest.mark.parametrize("python", sorted(ROOT.glob(".venv-3.*/bin/python")), ids=lambda path: path.parts[-3])
+def test_the_digests_depend_on_neither_the_python_nor_the_hash_seed(python: Path, count):
+    labs = ["lab01", "lab03", "lab12", *VERSIONS][: count(3, 3 + len(VERSIONS))]
+    script = f"from lab_digests import *; print(*(digest(find_lab(lab), []) for lab in {labs}))"
+    settings = {"PYTHONPATH": f"{ROOT}{os.pathsep}{ROOT / 'tests/support'}", "PYTHONHASHSEED": python.parts[-3][-2:]}
+    output = subprocess.run([python, "-Bc", script], env=os.environ | settings, capture_output=True, text=True)
+    assert output.stdout.split() == [digest(find_lab(lab), []) for lab in labs], output.stderr
+
+
+def small_lab(points=1, case=b"a", seconds=1.0, timeout=0.1, states=10, crashes=1, prune=lambda view: False):
+    nodes = nodes_by_name({"n1": "Part"}, TIMEOUT=timeout)
+    stages = (
+        SimulationStage("simulation", nodes, lambda random, size: iter([Trial(None, random.randrange(9), seconds)])),
+        ModelCheckStage("orders", nodes, states=states, options={"crashes": crashes, "prunes": prune}),
+    )
+    options = {"worlds": stages, "cases": lambda random, size: iter([case])}
+    checked = replace(find_lab("lab01").properties[0], needs=("Part",), points=points, data=options)
+    return Lab("lab49", "A small lab", ("Part",), print, checks=(checked,))
+
+
+def test_a_digest_covers_points_cases_trials_settings_and_sizes_but_not_function_names():
+    changes = {"points": 2, "case": b"b", "seconds": 2.0, "timeout": 0.2, "states": 11, "crashes": 2}
+    digests = [digest(small_lab(**{name: value}), [2]) for name, value in changes.items()]
+    digests += [digest(small_lab(), [2]), digest(small_lab(), [3])]
+    assert len(set(digests)) == len(digests)
+    assert digest(small_lab(prune=bool.__and__), [2]) == digest(small_lab(), [2])
+
+
+def test_only_a_new_version_can_be_recorded(tmp_path):
+    path = tmp_path / "digests.json"
+    path.write_text('{"lab01": {"2": "old"}}')
+    for version, message in ((2, "Raise its version"), (1, "can only increase")):
+        with pytest.raises(SystemExit, match=message):
+            record_versions(path, {"lab02": 1, "lab01": version}, {"lab02": "first", "lab01": "new"})
+        assert path.read_text() == '{"lab01": {"2": "old"}}'
+    record_versions(path, {"lab01": 3}, {"lab01": "new"})
+    assert json.loads(path.read_text()) == {"lab01": {"2": "old", "3": "new"}}

@@ -1,0 +1,159 @@
+"""Digests of the trials and points of each built-in lab. `make versions` runs this file to record new versions.
+
+A digest describes values, never code. It has no name of a module, a function or a private class, so refactoring a lab
+does not change it. It also cannot see the logic of a check or of a harness node.
+
+This file imports only the library, so that it runs in the environment of every supported Python.
+"""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import json
+import re
+import sys
+import zlib
+from collections.abc import Iterator, Mapping, Set
+from enum import Enum
+from hashlib import sha256
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import msgspec
+
+from ds101 import Message, Node
+from ds101.labs.checks_version import VERSIONS
+from ds101.labs.specification import Lab, Property, find_lab
+from ds101.trials import Trial, TrialGenerator
+
+ROOT = Path(__file__).parents[2]
+RECORD = ROOT / "tests/project/lab_digests.json"
+SIZE = 2  # With a size of 1, a digest could not show how the number of trials grows with the size.
+DIGITS = 9  # The last digits of a logarithm can differ between platforms.
+GRADING_SIZE = re.compile(r"^seed, size = \d+, (\d+)$", re.MULTILINE)
+CHANGED = (
+    "The trials or points of {lab} differ from those of version {version}. "
+    "Raise its version in ds101/labs/checks_version.py, and run `make versions` and `make notebooks`."
+)
+LOWERED = "{lab} is at version {version}, but version {latest} has been recorded. A version can only increase."
+
+Record = dict[str, dict[str, str]]  # the digest of each version of each lab
+
+
+def digest(lab: Lab, sizes: list[int]) -> str:
+    """Return the digest of a lab whose checks are graded with these sizes."""
+    stages = {stage.name: stage for prop in lab.properties for stage in prop.data.get("worlds", ())}
+    description = {
+        "sizes": sizes,
+        "properties": {prop.title: _property(prop) for prop in lab.properties},
+        "stages": {name: _stage(lab, stage) for name, stage in stages.items()},
+    }
+    return sha256(json.dumps(plain(description)).encode()).hexdigest()[:16]
+
+
+def current_digests() -> dict[str, str]:
+    """Return the digest of each built-in lab."""
+    return {lab: digest(find_lab(lab), _grading_sizes(lab)) for lab in VERSIONS}
+
+
+def conflicts(record: Record, versions: Mapping[str, int], digests: Mapping[str, str]) -> Iterator[str]:
+    """Yield a message for each lab that contradicts what has been recorded."""
+    for lab, version in versions.items():
+        recorded = record.get(lab, {})
+        latest = max(map(int, recorded), default=version)
+        if version < latest:
+            yield LOWERED.format(lab=lab, version=version, latest=latest)
+        elif recorded.get(str(version), digests[lab]) != digests[lab]:
+            yield CHANGED.format(lab=lab, version=version)
+
+
+def record_versions(path: Path, versions: Mapping[str, int], digests: Mapping[str, str]) -> None:
+    """Add the digest of each new version to a file, or exit without writing it if there is a conflict."""
+    record: Record = json.loads(path.read_text(encoding="utf-8"))
+    if problems := list(conflicts(record, versions, digests)):
+        sys.exit("\n".join(problems))
+    for lab, version in versions.items():
+        if str(version) not in record.setdefault(lab, {}):
+            record[lab][str(version)] = digests[lab]
+            print(f"Recorded version {version} of {lab}.")
+    path.write_text(json.dumps(record, indent=2) + "\n", encoding="utf-8")
+
+
+def plain(value: Any) -> Any:
+    """Convert a value to JSON data that depends on neither the hash seed nor the names in the code."""
+    match value:
+        case Enum():
+            return plain(value.value)
+        case None | bool() | str():
+            return value
+        case int() | float():
+            return _rounded(value) if isinstance(value, float) else str(value)
+        case bytes() | bytearray():
+            return sha256(value).hexdigest()
+        case Mapping():
+            return sorted(([plain(key), plain(item)] for key, item in value.items()), key=json.dumps)
+        case Set():
+            return sorted(map(plain, value), key=json.dumps)
+        case list() | tuple() | range():
+            return [plain(item) for item in value]
+        case type():
+            return value.__name__ if issubclass(value, Message) else "class"
+        case Trial():  # The format of its line is fixed, but the compressed bytes depend on the version of zlib.
+            text = zlib.decompress(base64.urlsafe_b64decode(value.line() + "=="))
+            return plain(json.dumps(json.loads(text, parse_float=_rounded), sort_keys=True).encode())
+        case Message():  # Students and replay lines know a message by its name.
+            return [type(value).__name__, *map(plain, _fields(value))]
+        case _ if dataclasses.is_dataclass(value) or isinstance(value, msgspec.Struct):
+            return [plain(item) for item in _fields(value)]
+        case _ if callable(value):
+            return "function"
+    raise TypeError(f"A digest cannot describe {value!r}. Add a case for its type.")
+
+
+def _rounded(number: float | str) -> str:
+    return f"{float(number):.{DIGITS}g}"
+
+
+def _fields(value: Any) -> list[Any]:
+    if isinstance(value, msgspec.Struct):
+        return list(msgspec.structs.astuple(value))
+    return [getattr(value, field.name) for field in dataclasses.fields(value)]
+
+
+def _property(prop: Property) -> list[Any]:
+    cases = list(prop.data["cases"](Random(f"1 {prop.title}"), SIZE)) if "cases" in prop.data else []
+    stages = {stage.name for stage in prop.data.get("worlds", ())}
+    return [prop.points, set(prop.needs), stages, prop.data.get("live", False), cases]
+
+
+def _stage(lab: Lab, stage: Any) -> list[Any]:
+    parts = {name: type(name, (Node,), {"is_placeholder": True}) for name in lab.parts}
+    nodes = stage.nodes(parts)
+    if stage.kind == "orders":
+        return [stage.kind, stage.n, stage.clients, stage.states, stage.options, _settings(nodes)]
+    is_generated = isinstance(stage.trials, TrialGenerator)  # Its count is simply multiplied by the size.
+    trials: list[Trial] = list(stage.trials(Random(f"1 {stage.name}"), 1 if is_generated else SIZE))
+    crash_share = stage.trials.crash_share if is_generated else None
+    settings = [_settings(trial.build(nodes)) for trial in trials[:1]]
+    return [stage.kind, getattr(stage, "slack", None), crash_share, settings, trials]
+
+
+def _settings(nodes: Any) -> Any:
+    """Return the names of the nodes, with the constants that the lab sets on the student's classes."""
+    if isinstance(nodes, Mapping):
+        return {name: _settings(cls) for name, cls in nodes.items()}
+    names = dir(nodes) if hasattr(nodes, "is_placeholder") else ()
+    return {name: getattr(nodes, name) for name in names if name.isupper() and not name.startswith("_")}
+
+
+def _grading_sizes(lab: str) -> list[int]:
+    (source,) = ROOT.glob(f"solutions/{lab}_*.py")
+    text = source.read_text(encoding="utf-8")
+    regions = re.findall(r"### BEGIN HIDDEN TESTS\n(.*?)### END HIDDEN TESTS", text, re.DOTALL)
+    return [int(size) for region in regions for size in GRADING_SIZE.findall(region)]
+
+
+if __name__ == "__main__":
+    record_versions(RECORD, VERSIONS, current_digests())
