@@ -53,6 +53,14 @@ if autograder := find_spec("autograder"):
         "markdown2html": "autograder.notebooks.sanitize.markdown2html",
     }
 
+    # Keep the released folder if generating an assignment fails, allow new cells after grading, and withhold hidden/.
+    try:
+        from autograder.grading.generation import protect_generation
+
+        protect_generation()
+    except Exception:  # Otherwise nbgrader would discard this file, and grade without the sandbox.
+        get_logger().exception("ds101 could not be loaded. Run `make install` before you generate an assignment.")
+
     # These are nbgrader's defaults, except that a notebook that does not import `NotYet` gets nbgrader's own stub.
     c.GenerateAssignment.preprocessors = [
         "nbgrader.preprocessors.IncludeHeaderFooter",

@@ -3,6 +3,9 @@
 - course.py               the instructor's repository: its configuration, labs and grading secret
 - source.py               the source and the released form of each notebook of a lab
 - stubs.py                chooses the code that replaces a solution in a released notebook
+- regions.py              finds solutions, hidden tests and mark schemes, and mistakes in their markers
+- hidden_files.py         the data files that students do not receive
+- generation.py           keeps `nbgrader generate_assignment` from losing a released assignment
 - questions.py            the graded checks of a lab, and their seeds
 - submission_files.py     reads a submission's notebooks, files and timestamp
 - safe_files.py           reads untrusted folders
@@ -74,6 +77,7 @@
 - feedback_names.py       names each page so that the LMS gives it to the right student
 - exchange.py             releases feedback through nbgrader's exchange
 - release.py              `ds101 release`
+- release_checks.py       compares the student bundle with the assignments' sources
 - doctor.py               `ds101 doctor`
 - tables.py               the tables that `ds101 grade` prints
 - report.py               `ds101 report`

@@ -1,4 +1,4 @@
-"""`ds101 answers`: all written answers, question by question, with the rubric and the comments given so far.
+"""`ds101 answers`: all manually graded answers and tasks, one by one, with the rubric and the comments given so far.
 
 Grades and comments are entered in formgrader. Keeping this page open next to it makes it easier to grade consistently.
 """
@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import tomllib
 from collections import Counter
+from html import escape
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,11 +16,14 @@ import nbformat
 from nbformat import NotebookNode
 
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.edits import is_written, name_of
+from autograder.grading.edits import compare, is_written, name_of
 from autograder.grading.gradebook import open_gradebook
 from autograder.grading.groups import read_partners
 from autograder.grading.nbgrader_scores import submissions_of
 from autograder.grading.pages import graded_notebooks, write_page
+from autograder.grading.prepare import EDITED_LOCKED_CELL
+from autograder.grading.questions import is_autograded
+from autograder.grading.regions import Markers, configured_markers, split_cell
 from autograder.grading.source import released_notebook
 from autograder.notebooks.formulas import render
 from autograder.notebooks.html import sanitize_html
@@ -40,7 +45,8 @@ class Question(NamedTuple):
     name: str
     points: float
     question: str  # HTML
-    model: str  # HTML
+    model: str  # HTML: the model answer, or the mark scheme of a task
+    is_task: bool
     rubric: list[str]
     answers: list[Answer]
     comments: list[tuple[str, int]]  # each with the number of times it was given
@@ -69,32 +75,57 @@ def _read_answers(course: Course, lab: str, name: str, *, several: bool) -> tupl
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     rubrics = tomllib.loads(RUBRICS.read_text(encoding="utf-8"))
+    markers = configured_markers(course.config)
     questions = {
         name_of(cell): Question(
             f"{name}/{name_of(cell)}" if several else name_of(cell),
             cell.metadata.nbgrader.points,
-            _html(source.cells[index - 1]),
-            _html(cell),
+            *_question_and_model(source, index, markers),
+            _is_task(cell),
             rubrics.get(name_of(cell), []),
             [],
             comments.get(name_of(cell), Counter()).most_common(),
         )
         for index, cell in enumerate(source.cells)
-        if cell.cell_type == "markdown" and cell.metadata.get("nbgrader", {}).get("grade")
+        if _is_task(cell) or (cell.metadata.get("nbgrader", {}).get("grade") and not is_autograded(cell))
     }
     placeholders = {name_of(cell): cell for cell in released.cells}
     unreadable, partners, shown = set(students), read_partners(course, lab), set()
     for student, notebook in graded_notebooks(course, lab, name):
-        for cell in notebook.cells if student in students else ():
+        for index, cell in enumerate(notebook.cells if student in students else ()):
             unreadable.discard(student)
             if question := questions.get(name_of(cell)):
                 written = name_of(cell) not in placeholders or is_written(cell, placeholders[name_of(cell)])
+                work = _work_on_task(notebook, index, released) if question.is_task else [cell] if written else []
                 notice = notices.get((student, name_of(cell)), "")
                 authors = ", ".join(partners.get(student, (student,)))
-                if (written or notice) and (key := (authors, question.name, cell.source)) not in shown:
+                key = (authors, question.name, *(each.source for each in work))
+                if (work or notice) and key not in shown:
                     shown.add(key)
-                    question.answers.append(Answer(_html(cell) if written else "", authors, notice))
+                    question.answers.append(Answer("".join(map(_html, work)), authors, notice))
     return list(questions.values()), unreadable
+
+
+def _is_task(cell: NotebookNode) -> bool:
+    return bool(cell.metadata.get("nbgrader", {}).get("task"))
+
+
+def _question_and_model(source: NotebookNode, index: int, markers: tuple[Markers, ...]) -> tuple[str, str]:
+    """Return the HTML of a task and its mark scheme, or of the text above an answer cell and the model answer."""
+    cell = source.cells[index]
+    if _is_task(cell):
+        lines = split_cell(cell, markers)
+        task, scheme = (_html(NotebookNode(cell, source="\n".join(lines[role]))) for role in ("", "task"))
+        return task, scheme if lines["task"] else ""
+    has_text_above = index > 0 and source.cells[index - 1].cell_type == "markdown"
+    return _html(source.cells[index - 1]) if has_text_above else "", _html(cell)
+
+
+def _work_on_task(notebook: NotebookNode, index: int, released: NotebookNode) -> list[NotebookNode]:
+    """Return what a student typed into a task cell, and the cells that they added directly below it."""
+    typed = [cell for cell in notebook.cells[:index][-1:] if cell.source.startswith(EDITED_LOCKED_CELL)]
+    added = takewhile(lambda cell: not compare(cell, released).from_lab, notebook.cells[index + 1 :])
+    return [*typed, *(cell for cell in added if cell.source.strip() and not cell.source.startswith(EDITED_LOCKED_CELL))]
 
 
 def _read_gradebook(
@@ -123,4 +154,6 @@ def _read_gradebook(
 
 
 def _html(cell: NotebookNode) -> str:
+    if cell.cell_type != "markdown":
+        return f"<pre>{escape(cell.source)}</pre>"
     return render(cell.source, sanitize_html, cell.get("attachments"))

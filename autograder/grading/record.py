@@ -28,6 +28,7 @@ from autograder.grading.gradebook import (
     now,
     upsert,
 )
+from autograder.grading.hidden_files import is_hidden
 from autograder.grading.late_penalty import parse_timestamp, set_penalty
 from autograder.grading.nbgrader_scores import submissions_of, submitted_notebook, write_grades
 from autograder.grading.prepare import INVALID_TIMESTAMP, INVALID_TIMESTAMP_NOTE, Prepared, Refused
@@ -62,7 +63,9 @@ class Recorder:
             insert_reports(notebook, grades)
         checked = (grade for grade in grades if grade.grade_id not in self.source.tests)
         note_version(notebook, checked, self.source.checks_version)
-        self._write_files(job.student, notebook, dict(job.files), prepared.timestamp)
+        # nbgrader copies these files to feedback/, so the assignment's hidden files are left out.
+        files = {name: content for name, content in job.files if not (name in self.source.files and is_hidden(name))}
+        self._write_files(job.student, notebook, files, prepared.timestamp)
         notes = (*prepared.notes, *result.notes)
         with self.book.transaction() as session:
             written = nbformat.reads(job.notebook.decode(), as_version=4)

@@ -1,19 +1,24 @@
 """`ds101 release`: build the student bundle as a folder and a zip file.
 
 The bundle contains the course, the released labs and the library, and none of the instructor's files. Before anything
-is written, it is scanned for solutions and hidden tests. An unchanged repository always produces the same bytes.
+is written, it is compared with the assignments' sources and scanned for solutions and hidden tests. An unchanged
+repository always produces the same bytes.
 """
 
 from __future__ import annotations
 
+import fnmatch
 import re
 import shutil
+import tempfile
 import zipfile
 from collections.abc import Iterable, Iterator
 from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 
-from autograder.grading.course import CourseError
+from autograder.grading.course import CourseError, open_course
+from autograder.grading.hidden_files import is_hidden
+from autograder.grading.release_checks import MIN_LINE_LENGTH, TEMPORARY_FILES, release_problems
 from ds101 import __version__
 from ds101.labs import own_labs
 
@@ -23,20 +28,11 @@ TOP = (
 )  # fmt: skip
 LOCK = "requirements-student.lock"  # Its packages need less than half the disk space of the full set.
 FOLDERS = ("course", "ds101", "labs")
-EXCLUDED_NAMES = {
-    ".ipynb_checkpoints",
-    "__pycache__",
-    ".virtual_documents",
-    "feedback",
-    "source",
-    ".ds101-answers.json",
-}
-EXCLUDED_SUFFIXES = (".pyc", ".db", "~")
+INSTRUCTOR_FILES = ("feedback", "source", "*.db")  # In labs/, these can be the names of an assignment's data.
 REGION = re.compile(r"### BEGIN (?:SOLUTION|HIDDEN TESTS)[^\n]*\n(.*?)### END (?:SOLUTION|HIDDEN TESTS)", re.DOTALL)
 STUDENT_GUIDE = "docs/students.md"
 # The README's other sections describe files that students do not receive.
 README_SECTIONS = ("Example", "The course", "License")
-MIN_LINE_LENGTH = 16  # Shorter lines are too common to reveal a solution.
 MIN_LEAKED_LINES = 3  # This many lines of a solution do not appear together by chance.
 
 STUDENT_CONFIG = """\"\"\"The configuration that `nbgrader` commands use to submit labs and fetch feedback.\"\"\"
@@ -56,7 +52,7 @@ c.Exchange.assignment_dir = str(root / "labs")
 
 
 def release(root: Path, folder: Path | None = None, course_id: str = "ds101", dates: str = "") -> list[Path]:
-    """Write the student bundle.
+    """Write the student bundle. An earlier one is replaced only when the new one is complete.
 
     Args:
         root: The root of the repository.
@@ -68,7 +64,8 @@ def release(root: Path, folder: Path | None = None, course_id: str = "ds101", da
         The paths of the folder and the zip file.
 
     Raises:
-        CourseError: The bundle would reveal a solution, or the folder contains something other than a bundle.
+        CourseError: The bundle would reveal a solution or lack an assignment, the folder contains something other than
+            a bundle, or it cannot be written.
     """
     folder = folder or root / "dist" / f"ds101-{__version__}"
     files = bundle(root) | {"nbgrader_config.py": STUDENT_CONFIG.format(course_id=course_id).encode()}
@@ -76,15 +73,31 @@ def release(root: Path, folder: Path | None = None, course_id: str = "ds101", da
         files["labs/DATES.md"] = dates.encode()
     if leak := next(leaks(root, files), None):
         raise CourseError(f"The bundle would reveal a solution or a hidden test: {leak}. Run `make notebooks`.")
-    if folder.exists() and any(folder.iterdir()) and not (folder / "ds101" / "__init__.py").is_file():
+    if problems := list(release_problems(root, files, open_course(root).config)):
+        raise CourseError("\n- ".join(["The bundle was not written. Fix these problems first:", *problems]))
+    try:
+        return _write(folder if folder.name not in ("", "..") else folder.resolve(), files, _archive_date(root, files))
+    except OSError as error:
+        raise CourseError(f"Cannot write the bundle to {folder} ({error.strerror}). Choose another folder.") from error
+
+
+def _write(folder: Path, files: dict[str, bytes], day: date) -> list[Path]:
+    # A clone also has the library, but it must never be replaced.
+    is_bundle = (folder / "ds101" / "__init__.py").is_file() and not (folder / "solutions").exists()
+    if folder.exists() and any(folder.iterdir()) and not is_bundle:
         raise CourseError(f"{folder} already contains other files. Choose an empty folder.")
-    shutil.rmtree(folder, ignore_errors=True)
-    for name, content in files.items():
-        path = folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content)
-    archive = folder.with_name(f"{folder.name}.zip")
-    _zip(archive, folder.name, files, _archive_date(root, files))
+    archive, target = folder.with_name(f"{folder.name}.zip"), folder.resolve()
+    target.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix=".ds101-", dir=target.parent) as scratch:
+        for name, content in files.items():
+            path = Path(scratch, "new", name)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
+        _zip(Path(scratch, "new.zip"), folder.name, files, day)
+        shutil.move(Path(scratch, "new.zip"), archive)
+        if target.exists():
+            target.rename(Path(scratch, "old"))
+        Path(scratch, "new").rename(target)
     return [folder, archive]
 
 
@@ -136,12 +149,8 @@ def _files_under(root: Path, folder: Path) -> Iterator[Path]:
     labs = {path.parent.name for path in root.glob("solutions/*/*.ipynb")}
     for path in sorted(folder.rglob("*")):
         inside = path.relative_to(root).parts
-        if (
-            not path.is_file()
-            or path.is_symlink()
-            or EXCLUDED_NAMES & set(inside)
-            or path.name.endswith(EXCLUDED_SUFFIXES)
-        ):
+        excluded = TEMPORARY_FILES if inside[0] == "labs" else (*TEMPORARY_FILES, *INSTRUCTOR_FILES)
+        if not path.is_file() or path.is_symlink() or any(fnmatch.filter(inside, pattern) for pattern in excluded):
             continue
         if inside[0] == "labs" and not (len(inside) > 2 and inside[1] in labs and _is_released(root, path)):
             continue
@@ -149,8 +158,9 @@ def _files_under(root: Path, folder: Path) -> Iterator[Path]:
 
 
 def _is_released(root: Path, path: Path) -> bool:
-    """Return whether a file in labs/ was generated from the lab's source, as opposed to being a stray file."""
-    return (root / "solutions" / path.relative_to(root / "labs")).is_file()
+    """Return whether a file in labs/ was generated from the lab's source, as opposed to being stray or withheld."""
+    lab, _, name = path.relative_to(root / "labs").as_posix().partition("/")
+    return (root / "solutions" / lab / name).is_file() and not is_hidden(name)
 
 
 def _lines(text: str) -> set[str]:

@@ -1,9 +1,10 @@
-"""Replace solutions with a stub that the released notebook can run."""
+"""Replace solutions with a stub that the released notebook can run, and remove what is left of them."""
 
 from __future__ import annotations
 
 import re
 from typing import Any
+from urllib.parse import unquote
 
 from nbformat import NotebookNode
 from nbgrader.preprocessors import ClearSolutions
@@ -25,4 +26,14 @@ class ClearSolutionsWithStub(ClearSolutions):
             result: tuple[NotebookNode, dict[str, Any]] = super().preprocess(nb, resources)
         finally:
             self.code_stub = configured  # nbgrader uses one instance for all notebooks.
+        nb.metadata.pop("widgets", None)  # The saved state of a widget includes its outputs.
+        for cell in nb.cells:
+            for name in unused_attachments(cell):
+                del cell.attachments[name]
         return result
+
+
+def unused_attachments(cell: NotebookNode) -> list[str]:
+    """Return the names of the attached images that a cell does not show, such as those of a removed model answer."""
+    texts = (cell.source, unquote(cell.source))
+    return [name for name in cell.get("attachments", {}) if not any(f"attachment:{name}" in text for text in texts)]

@@ -1,0 +1,115 @@
+"""Make `nbgrader generate_assignment` and formgrader's Generate button safe to use at any time.
+
+nbgrader deletes an assignment's released folder before it generates the new one, and it refuses to add or remove a cell
+after grading. It has no setting that replaces its converter, and its hooks run after the deletion. So
+`nbgrader_config.py` replaces one of the converter's methods.
+"""
+
+from __future__ import annotations
+
+import shutil
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+import nbformat
+from nbgrader.api import Gradebook, MissingEntry
+from nbgrader.converters import BaseConverter, GenerateAssignment, NbGraderException
+from nbgrader.preprocessors import SaveCells
+
+from autograder.grading.hidden_files import HIDDEN_FOLDER
+from autograder.grading.regions import configured_markers, marker_problems
+from ds101.errors import Ds101Error
+
+
+def protect_generation() -> None:
+    """Make nbgrader generate assignments with `convert_notebooks` in this process."""
+    GenerateAssignment.convert_notebooks = convert_notebooks
+
+
+def convert_notebooks(converter: Any) -> None:
+    """Generate each selected assignment. One that fails keeps its released files, and does not stop the others.
+
+    Raises:
+        NbGraderException: An assignment could not be generated.
+    """
+    failures = []
+    for folder, notebooks in sorted(converter.assignments.items()):
+        converter.assignments, lab = {folder: notebooks}, Path(folder).name
+        released = Path(converter._format_dest(lab, ".")).resolve()
+        _warn_about_markers(converter, notebooks)
+        try:
+            with _restored_on_failure(converter, released):
+                _convert(converter, lab)
+        except NbGraderException as failure:
+            failures.append(failure)
+        shutil.rmtree(released / HIDDEN_FOLDER, ignore_errors=True)
+    if failures:
+        raise failures[0]
+
+
+def _convert(converter: Any, lab: str) -> None:
+    """Generate one assignment. If it has submissions, update the gradebook in the way that `ds101 grade` does."""
+    if converter.no_database or not _has_submissions(converter, lab):
+        BaseConverter.convert_notebooks(converter)
+        return
+    with _without_gradebook(converter):
+        BaseConverter.convert_notebooks(converter)
+    # Every nbgrader command imports this module, and most of them never need these.
+    from autograder.grading.course import Course
+    from autograder.grading.gradebook import open_gradebook
+    from autograder.grading.register import register
+    from autograder.grading.source import open_sources
+
+    try:
+        course = Course.of(converter.config)
+        with open_sources(course, lab) as sources, open_gradebook(course) as book:
+            for message in (message for source in sources for message in register(source, book)):
+                converter.log.warning("%s", message)
+    except Ds101Error as error:
+        converter.log.error("%s", error)
+        raise NbGraderException(str(error)) from error
+
+
+def _has_submissions(converter: Any, lab: str) -> bool:
+    with Gradebook(converter.coursedir.db_url, converter.coursedir.course_id) as book, suppress(MissingEntry):
+        return bool(book.find_assignment(lab).submissions)
+    return False
+
+
+@contextmanager
+def _without_gradebook(converter: Any) -> Iterator[None]:
+    savers = [each for each in converter.exporter._preprocessors if isinstance(each, SaveCells) and each.enabled]
+    converter.no_database = True
+    for saver in savers:
+        saver.enabled = False
+    try:
+        yield
+    finally:
+        converter.no_database = False
+        for saver in savers:
+            saver.enabled = True
+
+
+@contextmanager
+def _restored_on_failure(converter: Any, folder: Path) -> Iterator[None]:
+    with tempfile.TemporaryDirectory(prefix="ds101-released-") as scratch:
+        backup = shutil.copytree(folder, Path(scratch, "backup"), symlinks=True) if folder.is_dir() else None
+        try:
+            yield
+        except BaseException:
+            if backup:
+                shutil.rmtree(folder, ignore_errors=True)
+                shutil.copytree(backup, folder, symlinks=True, dirs_exist_ok=True)
+                converter.log.warning("The earlier version of %s has been restored.", folder)
+            raise
+
+
+def _warn_about_markers(converter: Any, notebooks: list[str]) -> None:
+    markers = configured_markers(converter.config)
+    for path in sorted(notebooks):
+        with suppress(OSError, ValueError, AttributeError, nbformat.ValidationError):  # nbgrader reports these.
+            for problem in marker_problems(nbformat.read(path, as_version=4), markers):
+                converter.log.warning("%s, %s", path, problem)
