@@ -133,6 +133,10 @@ lost_reply()
 # | `self.storage` | A dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it returns. Values that you read from it are read-only, so copy them before you change them. |
 # | `check("lab02", ...)` | Tests your code, explains any failure, and returns your points. Pass `size=2` to test as thoroughly as grading does, or `seeds=20` for 20 times as many simulated runs. |
 #
+# You may also define your own messages by subclassing `ds101.Message`. The passengers and the check's own clients
+# ignore them, so your server must work with the given messages alone. A subclass of a given message counts as that
+# message.
+#
 # The checks use model checking, simulation with injected faults, and real processes. So that a run can be replayed, a
 # node must not use the `random`, `uuid` or `time` modules or change global variables. A node's attributes may hold
 # numbers, strings, lists, dicts, messages and objects made of these, but not functions, locks or other nodes.
@@ -429,11 +433,12 @@ check("lab02", Server, Client, only="Client", seed=seed, size=size)
 # - Otherwise it behaves as in Task 1, and its state must again be bounded.
 #
 # Then return to your `Client`, write `be_refused`, and put an incarnation number in each `Request` and `Cancel`. The
-# client starts with 0 and learns the current number from a refusal. The rules of Task 2 still apply, except that an
-# operation may end as `Unknown`, at once or at its deadline, if the server has restarted since the client last heard
-# from it. This applies if the server restarts during the operation, or if the client knew only of earlier incarnations
-# when the operation began. Once the new incarnation has answered or refused an operation in progress, later operations
-# must succeed again, even if a delayed message from an earlier incarnation arrives in the meantime.
+# client starts with 0 and learns the current number from a refusal, so a handshake with messages of your own is not
+# allowed. The rules of Task 2 still apply, except that an operation may end as `Unknown`, at once or at its deadline,
+# if the server has restarted since the client last heard from it. This applies if the server restarts during the
+# operation, or if the client knew only of earlier incarnations when the operation began. Once the new incarnation has
+# answered or refused an operation in progress, later operations must succeed again, even if a delayed message from an
+# earlier incarnation arrives in the meantime.
 
 
 # %% nbgrader={"grade": false, "grade_id": "volatile-server", "locked": false, "schema_version": 3, "solution": true, "task": false}

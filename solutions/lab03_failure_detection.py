@@ -107,6 +107,9 @@ false_alarm()
 # | `self.outgoing_news()`, `self.merge_news(news)` | Return the `news` for a message that you create, and process the `news` of one that you receive. They return `{}` and do nothing until you override them in Task 4. |
 # | `check("lab03", ..., seed=1, size=1)` | Tests your code in simulations and on real processes, explains any failure, and returns your points. Another `seed` gives other random trials, and `size` multiplies their number. |
 #
+# You may also define your own messages by subclassing `ds101.Message`. They count toward each task's limit on messages,
+# and only a `Heartbeat` ends a silence.
+#
 # You may add methods of your own. Task 2 inherits from Task 1, and Task 4 from Task 3. **After you change a class,
 # rerun the cells below it.**
 
@@ -210,7 +213,8 @@ check("lab03", FixedDetector, seed=seed, size=size)
 #   first heartbeat arrives. That heartbeat ends the first silence, which began at your own start and not at time zero.
 #   After your own restart, both the longest earlier silence and *k* are zero again.
 #
-# Doubling a peer's timeout once for each false suspicion satisfies both rules.
+# Doubling a peer's timeout once for each false suspicion satisfies both rules. They rule out a timeout that shrinks
+# again, and therefore also a detector that estimates it from recent arrivals, such as phi accrual.
 
 
 # %% nbgrader={"grade": false, "grade_id": "adaptive-detector", "locked": false, "schema_version": 3, "solution": true, "task": false}
@@ -278,10 +282,11 @@ check("lab03", AdaptiveDetector, seed=seed, size=size)
 #    probe counts as an answer, whether it came directly or through a helper. You may trust the target as soon as that
 #    `Ack` arrives, but nothing else changes a verdict.
 #
-# The checks follow these steps in every probe, and allow each timer to be off by a twentieth of a round. A node answers,
-# helps and forwards in the handler that receives the message, whatever its verdicts are. After a pause, an overdue
-# `AckTimeout` and an overdue `Round` may fire one right after the other. The probe then fails before its helpers can
-# answer, which the checks accept.
+# The checks follow these steps in every probe, and allow each timer to be off by a twentieth of a round. This rules out
+# jittered rounds, a grace period before a suspicion, and timeouts that adapt to a node's own health, as in Lifeguard. A
+# node answers, helps and forwards in the handler that receives the message, whatever its verdicts are. After a pause,
+# an overdue `AckTimeout` and an overdue `Round` may fire one right after the other. The probe then fails before its
+# helpers can answer, which the checks accept.
 #
 # Pass `self.outgoing_news()` as the `news` of each `Ping` and `Ack` that you create, and keep the two calls of
 # `merge_news` in the starter code. They have no effect until Task 4. With *n* nodes, the checks are:
@@ -429,6 +434,10 @@ check("lab03", Prober, seed=seed, size=size)
 # - *Probing with news.* Steps 1 to 3 and the message limits of Task 3 still apply, and you still ping each peer in any
 #   2*n* rounds. You start to suspect a peer only when your probe of it fails or you receive that suspicion as news.
 #   As in Task 3, a probe must not fail if its target was reachable for the whole probe, while you were running.
+#
+# The full SWIM protocol sends only recent changes and eventually removes dead nodes, but this task allows neither. To
+# spread an entry sooner, you may send a message of your own with a `news` field of the same type, which may hold just
+# that entry. It counts toward the message limits.
 
 
 # %% nbgrader={"grade": false, "grade_id": "swim", "locked": false, "schema_version": 3, "solution": true, "task": false}

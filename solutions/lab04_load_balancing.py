@@ -89,7 +89,7 @@ dead_backend()
 # %% [markdown]
 # ## The API
 #
-# Use only these messages and timers:
+# These are the messages and timers of the protocol:
 #
 # | Name | Meaning |
 # |---|---|
@@ -117,6 +117,9 @@ dead_backend()
 # | `self.PERIOD`, `self.TIMEOUT` | The time between health checks (0.05 to 0.4 s, by default 0.1 s), and the timeout of an attempt (half a period to eight periods, by default 1 s). |
 # | `stable_hash(text)` | A function that hashes a string to a 64-bit integer (Task 4). |
 # | `check("lab04", ...)` | Tests your code in simulations and on real processes, explains any failure, and returns your points. |
+#
+# You may also define your own messages and timers, but the backends and the clients ignore such messages. If you
+# subclass a given message, they treat it as that message and drop the fields that you added.
 #
 # The later classes inherit from the earlier ones. **After you change a class, rerun the cells below it.**
 #
@@ -181,6 +184,10 @@ from ds101.labs.lab04 import (
 #
 # *Round-robin.* The healthy backends take turns. While the same *h* backends are healthy and all others are dead, any
 # *h* consecutive requests must go to *h* different backends.
+#
+# These rules exclude some techniques of production load balancers: hedged requests (a second attempt while the first is
+# outstanding), queueing requests until a backend recovers, pinging dead backends less often, slow start, and circuit
+# breakers that avoid a healthy backend because its requests have timed out.
 
 
 # %% nbgrader={"grade": false, "grade_id": "balancer", "locked": false, "schema_version": 3, "solution": true, "task": false}
@@ -306,6 +313,9 @@ check("lab04", Balancer, seed=seed, size=size)
 #   ties in any way. A backend that is in between, such as one that has not answered since the start, may be left out
 #   of the comparison. If you choose it, the rule still applies.
 #
+# You must therefore compare all healthy backends. Sampling two of them (the *power of two choices*) or weighting them
+# by latency does not satisfy this rule.
+#
 # The check also measures the effect on *tail latency*. Three backends need 20 ms per request, a fourth needs 500 ms,
 # and 40 requests arrive per second for 3 s, beginning when all four are healthy. `PERIOD` is 0.4 s and `TIMEOUT` is
 # 1 s. At least 90% of the requests must get a `Response` within 100 ms. With these settings, the rule guarantees that.
@@ -362,8 +372,9 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # *Exponential backoff with jitter.* After attempt *k*, the limit of the wait is
 # `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))`. Draw each new wait uniformly at random between half of that limit and
-# the whole limit. When the wait is over, choose a backend again, which may be the same one, and forward attempt
-# *k* + 1. If no backend is healthy at that moment, reply with `Failed`. The tokens are not refunded.
+# the whole limit. This is known as *equal jitter*, and the check accepts neither full nor decorrelated jitter. When the
+# wait is over, choose a backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy
+# at that moment, reply with `Failed`. The tokens are not refunded.
 #
 # *Recovery from a retry storm.* Two backends need 200 ms per request, and six requests arrive per second, so they are
 # 60% busy. Then both stall for 3 s: they answer pings and add requests to their queues, but begin no work. Every
@@ -451,6 +462,8 @@ check("lab04", Retrying, seed=seed, size=size)
 # - *Balanced key distribution.* The check requests 300 keys while three of eight backends are up, starts a fourth, and
 #   requests them again. Both times, each of the *h* healthy backends must get between a third of 300 / *h* keys and
 #   twice 300 / *h*. Rendezvous hashing achieves this, and so does a ring with at least 100 points per backend.
+#
+# The choice may depend only on the key and the healthy backends, which rules out consistent hashing with bounded loads.
 #
 # In this task, the balancer may crash and restart. It may forget its unanswered requests, but minimal disruption must
 # hold across the restart. Use `stable_hash`, because Python's `hash` of a string changes when the interpreter restarts.

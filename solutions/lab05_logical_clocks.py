@@ -114,6 +114,10 @@ two_rooms()
 # | `self.deliver(author, text)` | Appends a post to this node's screen. |
 # | `check("lab05", ...)` | Tests your code, explains any failure, and returns your points. |
 #
+# In Task 4, you may also define your own messages by subclassing `ds101.Message`. The checks look only at the screens.
+# They end 0.1 seconds after the last delayed message has arrived, so do not hold posts back for longer than that in
+# order to batch them.
+#
 # The checks use model checking, simulation with unreliable links, and real processes. If a property fails, you get a
 # short counterexample. In it, `n1.2` is the second event on n1, and names such as `c1` and `ada` are clients. The
 # checks do not measure memory use.

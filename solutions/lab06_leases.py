@@ -142,6 +142,10 @@ lease_timeline()
 # functions, thread locks or other nodes. Nodes share no memory, so do not modify global variables. Handlers must be
 # deterministic so that a failing run can be replayed, which rules out the modules `random`, `uuid` and `time`.
 #
+# You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
+# that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop
+# the fields that you added.
+#
 # After each task, `check("lab06", ...)` tests your code, shows a counterexample if a property fails, and returns your
 # points. **When you change a class, rerun the cells below it.**
 
@@ -352,6 +356,9 @@ check("lab06", LockService, seed=seed, size=size)
 #   valid lease, it forwards each `Save` to the store immediately, and then relays the store's reply to the client
 #   unchanged. Without one, it replies `Refused` immediately. You may stop using a lease early, but not before half of
 #   `LEASE / DRIFT` has passed, unless the holder has crashed or the store has refused that lease's token.
+#
+# The holder must therefore not back off, renew less often while it has the lease, or queue a `Save` until it gets the
+# lock.
 #
 # Then the check runs your store, your lock service and up to four holders together, in simulations with injected
 # faults and as five real processes. **Finish tasks 1 and 2 first**, because the last two properties depend on them:

@@ -146,6 +146,11 @@ data_flow()
 # | `deploy(Coordinator, [Worker, ...])` | Return the nodes for a `Cluster`, including the file server. |
 # | `check("lab07", ...)` | Test your code, show a counterexample if a property fails, and return your points. |
 #
+# You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
+# that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop
+# the fields that you added. In particular, the test coordinator does not answer requests for work, and the test workers
+# send no heartbeats.
+#
 # Attributes may hold data, such as numbers, strings, lists, dicts, sets and messages. Nodes share no memory, so do not
 # modify global variables. Handlers must be deterministic so that a failing run can be replayed, which rules out the
 # modules `random`, `uuid` and `time`. If you need a random number, draw it from `self.random`.
@@ -228,6 +233,9 @@ check("lab07", part_of, seed=seed, size=size)
 #   kinds of task preserve the order of each key's values and keep duplicates, because the result of `reduce` may depend
 #   on them. A map task divides its pairs among the partitions with `part_of`. The check cannot see that call, so it
 #   verifies only that your partitions have the property from task 1.
+#
+# A map task must write every pair that `map` returns. The paper's *combiner*, which reduces the pairs before they are
+# written, is not allowed, because `reduce` need not be associative.
 
 
 # %% nbgrader={"grade": false, "grade_id": "worker", "locked": false, "schema_version": 3, "solution": true, "task": false}

@@ -133,8 +133,9 @@ paid_twice()
 # | `Lock(request, found)` | Task 3: the accounts in `found` are locked for this `Update` and have the given balances. The receiver should lock the next shard. |
 # | `Decided(request, shard, balances)` | Task 3: the `Update` has been decided and applied in `shard`. `balances` holds the new balances, or `None` if it was refused. |
 #
-# You may also define your own messages by subclassing `ds101.Message`. Finally, there are two addresses and two
-# functions:
+# You may also define your own messages by subclassing `ds101.Message`, but the clients and the check's controller
+# ignore them. A client treats the first of the given messages that it receives as its reply. Finally, there are two
+# addresses and two functions:
 #
 # | Name | Description |
 # |---|---|
@@ -170,10 +171,12 @@ from ds101.labs.lab08 import (
 # %% [markdown]
 # ## Task 1 · Assign the shards
 #
-# Write the `Controller`. It only maintains the configuration, and never moves any data itself. In configuration 0,
-# `FIRST` is the only server. Reply to every `Join`, `Leave` and `GetConfiguration` with the latest `Configuration`.
-# Ignore a `Join` by a current member, a `Leave` by a server that is not a member, and a `Leave` by the last server, but
-# still reply to them.
+# Write the `Controller`. It only maintains the configuration, and never moves any data itself. The check runs it
+# without any servers, so it cannot push a configuration to them. In configuration 0, `FIRST` is the only server. Reply
+# to every `Join`, `Leave` and `GetConfiguration` with the latest `Configuration`. Ignore a `Join` by a current member,
+# a `Leave` by a server that is not a member, and a `Leave` by the last server, but still reply to them.
+#
+# Consistent hashing balances the shards only approximately, which is not enough for this task.
 #
 # The check adds and removes servers, repeats requests, and crashes the controller. A request that a crash interrupts
 # may or may not take effect. The check tests three properties:
@@ -287,6 +290,8 @@ check("lab08", Controller, seed=seed, size=size)
 # - *Availability during migration.* A server that has learned that it owns a shard, has begun to serve it and still
 #   owns it answers requests for it immediately, even while other shards are migrating or other servers are down. After
 #   a restart, it may first wait for a configuration.
+#
+# A server that does not have a shard must reply `NotMine` instead of forwarding the request to the owner.
 
 
 # %% nbgrader={"grade": false, "grade_id": "shard-server", "locked": false, "schema_version": 3, "solution": true, "task": false}
@@ -439,7 +444,9 @@ check("lab08", ShardServer, seed=seed, size=size)
 #   a retry of that read or of any client's latest request. Servers that do not handle a request must still reply
 #   `NotMine`. In the primer's protocol, a request is handled by the server that has its lowest-numbered shard.
 #
-# A server may stay silent while a request waits for a lock, because the client will retry.
+# A server may stay silent while a request waits for a lock, because the client will retry. `Refused` means only that a
+# balance would have become negative. If your protocol aborts a transaction after a conflict or a timeout, as with
+# presumed abort, it must be able to run that request again.
 
 
 # %% nbgrader={"grade": false, "grade_id": "bank", "locked": false, "schema_version": 3, "solution": true, "task": false}

@@ -101,8 +101,9 @@ sold_twice()
 # | `Forward(view, index, request)`, `Ack(view, index)` | For Task 2: a request for the backup, and its acknowledgment. `view` and `index` are integers. |
 # | `Transfer(view, state)`, `Installed(view)` | For Task 3: the primary's state, and its acknowledgment. The state can combine numbers, strings, lists, tuples, sets and dicts. |
 #
-# The checks do not look at the messages between servers, so you may also define your own `Message` classes. Your
-# servers inherit from `Server`, which talks to the view service for you:
+# The checks do not look at the messages between servers, so you may also define your own `Message` classes. The gateway
+# and the view service ignore them, so a redirect to the primary has no effect. Your servers inherit from `Server`,
+# which talks to the view service for you:
 #
 # | Name | Description |
 # |---|---|
@@ -225,6 +226,9 @@ check("lab09", Store, seed=seed, size=size)
 # - *Availability.* When there are no faults and the view does not change, the primary answers every request within 10
 #   periods. There are at most 13 clients, but they keep abandoning requests and sending new ones during an outage. Your
 #   queue may therefore hold dozens of requests afterward, and forwarding only one per period can be too slow.
+#
+# These rules apply to reads too. The primary cannot answer a get on the strength of a lease, because the view service
+# does not wait for one to expire, and the backup cannot reply as it would in chain replication.
 #
 # A handler cannot wait for the backup. It must record what it is waiting for and return, and another handler continues
 # when the acknowledgment arrives. The simplest design keeps a queue and replicates one request at a time.

@@ -167,6 +167,9 @@ from ds101.labs.lab10 import DEADLINE, PERIOD, Done, Get, Put, Read, Refused, Si
 #
 # The four messages and the timer below are sufficient. You may change them, because the checks look only at the
 # replies to clients, and not at the algorithm that produced them.
+#
+# Two techniques from real systems do not fit this task. A sloppy quorum with hinted handoff violates linearizability,
+# and forwarding requests to a leader violates majority availability when that leader is unreachable.
 
 # %%
 Tag = tuple[int, str]  # a counter, and a tiebreaker that is unique to the write
@@ -345,6 +348,10 @@ check("lab10", ConsistentStore, seed=seed, size=size)
 # immediate.
 #
 # The message and the timer below are sufficient, and you may change them.
+#
+# You may add read repair, hinted handoff or Merkle trees, but last-writer-wins loses concurrent writes. Ten periods are
+# also too few for gossip with one random peer per period to be reliable, so contact every peer at least once in a few
+# periods.
 
 # %%
 Dot = tuple[str, int]  # identifies a write: the node that accepted it, and that node's counter

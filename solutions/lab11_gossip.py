@@ -112,6 +112,9 @@ counted_twice()
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. Values that you read from it are read-only, so assign a modified copy. |
 # | `check("lab11", ...)` | Tests your code in simulations and on real processes, explains any failure, and returns your points. |
 #
+# You may also define your own messages by subclassing `ds101.Message`, for example to exchange digests or deltas. The
+# clients ignore them.
+#
 # The classes of Tasks 2 and 3 inherit from that of Task 1. **After you change a class, rerun the cells below it.**
 
 # %%
@@ -130,6 +133,9 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 #   pause or partition, and each node must list it exactly once.
 # - *Message complexity.* On average, a node may send at most two messages to other nodes per round, including any
 #   replies. One is enough.
+#
+# Push-pull gossip with one peer per round stays within this limit. An exchange of three messages per round, or flooding
+# each new item to all peers, can exceed it.
 #
 # No node crashes in this task, but the next two tasks inherit your `start` and `gossip` methods and do include crashes.
 

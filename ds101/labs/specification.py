@@ -31,6 +31,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypedDict, Unpack
 
 from ds101.checks.result import CheckResult
 from ds101.errors import Mistake
+from ds101.labs.name_clashes import rename_clashing_types
 
 if TYPE_CHECKING:
     from ds101.explorer import View
@@ -228,6 +229,8 @@ class Lab:
     def parts_among(self, given: tuple[Any, ...]) -> Parts:
         """Match functions and classes to the lab's parts by their names.
 
+        Any of their message types that has the name of one of the harness's types is renamed.
+
         Args:
             given: The functions and classes that were passed to `check`.
 
@@ -237,6 +240,7 @@ class Lab:
         Raises:
             Mistake: If `given` is empty or contains something that is not a part of this lab.
         """
+        rename_clashing_types(self.name, given)
         if len(self.parts) == 1 and len(given) == 1:
             return {self.parts[0]: given[0]}
         named = {getattr(part, "__name__", repr(part)): part for part in given}

@@ -113,3 +113,7 @@ class Deadline(Timer):
     """It is time to report the outcome of the operation with this sequence number to the passenger."""
 
     number: int
+
+
+REPLIES = {Charge: (Done, Failed, Unknown), Read: (Charges,)}
+"""The types that may answer each of the clients' requests."""

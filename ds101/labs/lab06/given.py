@@ -90,3 +90,7 @@ class Save(Message):
     """A client's request that a holder write `text` to the store. The reply is `Written` or `Refused`."""
 
     text: str
+
+
+REPLIES = {Write: (Written, Refused), Save: (Written, Refused), Read: (Text,)}
+"""The types that may answer each of the clients' requests."""

@@ -153,3 +153,7 @@ class Member(Node):
         if task.kind == "map":
             return [f"map-{task.number}-{part}" for part in range(self.PARTS)]
         return [f"out-{task.number}"]
+
+
+REPLIES = {Wait: (Finished,)}
+"""The types that may answer each of the clients' requests."""

@@ -105,6 +105,10 @@ class NotMine(Message):
     """The client should try another server."""
 
 
+REPLIES = {Update: (Balances, Refused, NotMine)}
+"""The types that may answer each of the clients' requests."""
+
+
 def is_answer(reply: Any) -> bool:
     """Return whether a reply completes a request."""
     return isinstance(reply, Balances | Refused)

@@ -81,3 +81,7 @@ class Put(Message):
 
 class Stored(Message):
     """The acknowledgment of a `Put`: the value is durable on this node, and will reach the others later."""
+
+
+REPLIES = {Read: (Value, Refused), Write: (Done, Refused), Get: (Siblings, Refused), Put: (Stored, Refused)}
+"""The types that may answer each of the clients' requests."""

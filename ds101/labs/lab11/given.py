@@ -66,3 +66,7 @@ class Peer(Node):
     """The base class of a node that gossips once every `PERIOD` seconds."""
 
     PERIOD = 0.100  # Seconds between rounds of gossip.
+
+
+REPLIES = {Tell: (Done,), Count: (Done,), Add: (Done,), Remove: (Done,), Look: (Seen, Total)}
+"""The types that may answer each of the clients' requests."""

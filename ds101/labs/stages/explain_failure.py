@@ -12,10 +12,10 @@ from ds101.draw import picture_of, steps_of
 from ds101.explorer.result import Witness
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import crash_signature
-from ds101.labs.stages.extra_messages import ignored_note, with_given_types
+from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.stage_result import Failure
-from ds101.labs.stages.trial_runner import explain_crash
+from ds101.labs.stages.trial_runner import check_run, explain_crash
 from ds101.trace import Trace, base_name
 from ds101.trials import Counterexample, Run, Trial, reproduce_in_simulation
 from ds101.trials.fault_timeline import Span
@@ -76,7 +76,7 @@ def explain_failure(prop: Property, failure: Failure, parts: Parts, result: Chec
 def same_failure(prop: Property, run: Run) -> Callable[[Run], CheckResult]:
     """Return a check that fails only in the way that `run` did: by breaking the property, or with the same crash."""
     if run.error is None:
-        return lambda other: prop.check(with_given_types(other)) if other.error is None else holds()
+        return lambda other: check_run(prop, other) if other.error is None else holds()
     crash = crash_signature(run.error)
     return lambda other: (
         explain_crash(other.error) if other.error and crash_signature(other.error) == crash else holds()

@@ -25,6 +25,8 @@ from ds101.verdict import Verdict
 from ds101.world.name_validation import classes_by_name
 from ds101.world.watchdog import handler_timeout
 
+CLOCK_READ = "calls now()"  # This phrase identifies a search that ended because the model checker has no clock.
+
 
 @dataclass(frozen=True)
 class ModelCheckStage(BaseStage):
@@ -112,8 +114,8 @@ class ModelCheck:
         for title in self._unbroken:
             outcome = self.outcomes[title]
             outcome.coverage = f"{'all ' if exploration.exhausted else ''}{self._coverage(exploration)}"
-            if stopped_early and RANDOM_DRAW in exploration.why:
-                outcome.unexercised = exploration.why  # Drawing is allowed, so the other stages decide.
+            if stopped_early and (RANDOM_DRAW in exploration.why or CLOCK_READ in exploration.why):
+                outcome.unexercised = exploration.why  # Both are allowed, so the other stages decide.
             elif stopped_early:
                 outcome.undecided = exploration.why
             elif title in held:

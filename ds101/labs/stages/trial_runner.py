@@ -12,6 +12,7 @@ from ds101.draw.text_format import counted
 from ds101.errors import MessageStorm, Mistake, NodeError, TooMuchSentError
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
+from ds101.labs.stages.client_replies import wrong_reply
 from ds101.labs.stages.discard_output import discard_output
 from ds101.labs.stages.extra_messages import with_given_types
 from ds101.labs.stages.harness_nodes import ProtocolViolationError, nodes_for
@@ -23,7 +24,7 @@ from ds101.verdict import Verdict
 from ds101.world.watchdog import HandlerStuck
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
-VIOLATION_HINT = "Compare this message with the lab's API table. Where do its values come from?"
+VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
 LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
 FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
 MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
@@ -69,8 +70,12 @@ def explain_crash(error: BaseException) -> CheckResult:
 
 
 def check_run(prop: Property, run: Run) -> CheckResult:
-    """Check a property on a run, or explain the crash that ended it. Only a crash overrides the property's hint."""
-    return replace(prop.check(with_given_types(run)), hint="") if run.error is None else explain_crash(run.error)
+    """Check a property on a run, or explain its crash or wrong reply, which override the property's hint."""
+    if run.error is not None:
+        return explain_crash(run.error)
+    if violation := wrong_reply(run.history):
+        return replace(broken(violation), hint=VIOLATION_HINT)
+    return replace(prop.check(with_given_types(run)), hint="")
 
 
 def run_trial(stage: TrialStage, nodes: Callable[[], Nodes], trial: Trial, first: Outcome | None = None) -> Run:

@@ -100,6 +100,12 @@ class Rehearser(Asker):
         pass
 
 
+class Timekeeper(Asker):
+    def question(self):
+        self.asked_at = self.now()
+        return super().question()
+
+
 def asking(*arguments):
     return type("Asker", (Asker,), {"question": lambda _: Forward(*arguments), "__module__": __name__})
 
@@ -125,8 +131,8 @@ STAGES = pytest.mark.parametrize(
 )
 
 
-def result_of(node, stage, check=only_correct_results, replay=""):
-    prop = Property("lab97", "quotients", "It divides.", 1, "", ("Asker",), check, {"worlds": [stage]})
+def result_of(node, *stages, check=only_correct_results, replay=""):
+    prop = Property("lab97", "quotients", "It divides.", 1, "", ("Asker",), check, {"worlds": stages})
     evaluator = judge_in_worlds({"Asker": node}, [prop], Effort(replay=replay))
     steps = evaluator.judge(prop)
     while True:
@@ -151,7 +157,7 @@ def test_a_subclass_does_not_hide_a_message_from_a_property(stage):
 
 @STAGES
 def test_a_failure_mentions_a_message_that_the_harness_ignored(stage):
-    result = result_of(Talkative, stage, lambda run: broken("It asked.") if any(run.sent(Forward)) else holds())
+    result = result_of(Talkative, stage, check=lambda run: broken("It asked.") if any(run.sent(Forward)) else holds())
     assert result.note.startswith("c1 ignored the Hello from n1.")
 
 
@@ -169,7 +175,13 @@ def test_a_message_with_unusable_values_is_reported_as_the_senders_violation(sta
 
 @STAGES
 def test_any_other_error_in_a_harness_node_is_not_blamed_on_the_solution(stage):
-    result = result_of(asking(0, 2, ""), stage, lambda _: holds())
+    result = result_of(asking(0, 2, ""), stage, check=lambda _: holds())
     assert result.verdict is Verdict.INCONCLUSIVE
     assert "error in the lab" in result.headline
     assert "The course's node n2 failed to handle Later(id=0)" in result.headline
+
+
+def test_the_other_stages_decide_for_a_node_that_reads_the_clock():
+    explored = ModelCheckStage("explored", NODES, clients={"c1": [Call("n1", Ping())]})
+    assert result_of(Timekeeper, explored).verdict is Verdict.INCONCLUSIVE
+    assert result_of(Timekeeper, explored, SimulationStage("simulated", NODES, one_call)).verdict is Verdict.HOLDS

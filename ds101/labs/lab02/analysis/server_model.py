@@ -157,7 +157,7 @@ class ServerModel:
     def _check_answer(self, message: Event, answer: Event) -> None:
         client, number, _ = operation = self._operation(message)
         if not self._is_accepted(message):
-            problem = f"the running incarnation had not announced {message.body['incarnation']} as its number"
+            problem = f"the running incarnation had not announced {message.body['incarnation']} in a Refused"
             self._report(Rule.FENCING, f"{_exchange(message, answer)}, but {problem}.")
         first, restarts = self._answers.setdefault(operation, (answer, self.restarts))
         if first is answer and self._is_accepted(message):

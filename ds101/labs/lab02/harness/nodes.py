@@ -33,6 +33,8 @@ class Relay(Node):
     def answer(self, answer: Reply | Cancelled | Refused, _: str) -> None:
         if isinstance(answer, Refused):
             self.incarnation = max(self.incarnation, answer.incarnation)
+        if not self.addressed:  # A server may announce its incarnation before the first request.
+            return
         if self.incarnation and not self.addressed[self.message.number]:
             self.forward(self.message, self.caller)
         else:

@@ -14,6 +14,7 @@ from ds101.units import Seconds
 MIN_GROWTH, MAX_SILENCES = 1.5, 3  # The bounds of an adaptive timeout.
 REACTION_ROUNDS = 2  # A detector may look at its peers only once per round.
 MAX_GAP_ROUNDS, MAX_PER_ROUND = 1.5, 2
+GROWTH_RULE = "After k of them, the timeout must be at least TIMEOUT * 1.5**k, and it never shrinks."
 
 
 @dataclass
@@ -90,12 +91,13 @@ def check_accuracy(run: Run, *, adaptive: bool) -> CheckResult:
         rounds = sum(span.end - span.begin for span in line.up[node]) / line.period
         if count > MAX_PER_ROUND * (rounds + len(line.up[node])):
             text = f"{node} sent {peer} {count} messages while it was running for {rounds:.0f} rounds."
+            text += f" The limit is {MAX_PER_ROUND} per round, counting messages of every type."
             return line.failure(text, 0.0, 3 * line.period)
     for gap in _gaps(line):
         least = run.settings["TIMEOUT"] * (MIN_GROWTH**gap.mistakes if adaptive else 1)
         if gap.suspected_at is not None and (waited := gap.suspected_at - gap.begin) < least - line.margin:
             text = f"{_heard(gap)} and suspected {gap.peer} {waited:.2f} s later, but it must wait {least:.2f} s."
-            text += f" Earlier false suspicions of {gap.peer}: {gap.mistakes}." if adaptive else ""
+            text += f" Earlier false suspicions of {gap.peer}: {gap.mistakes}. {GROWTH_RULE}" if adaptive else ""
             return line.failure(text, gap.begin - line.period, gap.suspected_at)
         deadline = gap.begin + REACTION_ROUNDS * line.period + line.margin
         is_stuck = not gap.is_first and line.first(gap.node, gap.peer, False, gap.begin, deadline) is None

@@ -6,7 +6,7 @@ from collections import Counter
 
 from ds101.checks.result import CheckResult
 from ds101.event import Event
-from ds101.labs.lab03.analysis.timeline import STARTS, Timeline, verdict_of
+from ds101.labs.lab03.analysis.timeline import STARTS, Timeline, news_of, verdict_of
 from ds101.units import Seconds
 
 CALM_MESSAGES, MESSAGES_PER_HELPER = 3, 4  # Per node and round.
@@ -33,7 +33,7 @@ def false_suspicion(line: Timeline) -> CheckResult | None:
             handling[event.node] = event
         elif (verdict := verdict_of(event)) and verdict[1]:
             node, peer, begin = event.node, verdict[0], event.at - 2 * line.period
-            _, is_hearsay = handling[node].body.get("news", {}).get(peer, (0, False))
+            _, is_hearsay = (news_of(handling[node]) or {}).get(peer, (0, False))
             # A node that has only just restarted cannot have finished a probe that began before its restart.
             starts = [at for at, _ in line.verdicts[node, node] if begin < at <= event.at]
             begin = max([begin, *starts])

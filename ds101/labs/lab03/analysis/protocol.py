@@ -9,7 +9,7 @@ from itertools import pairwise
 
 from ds101.checks.result import CheckResult
 from ds101.event import Event
-from ds101.labs.lab03.analysis.timeline import STARTS, Timeline, verdict_of
+from ds101.labs.lab03.analysis.timeline import STARTS, Timeline, news_of, verdict_of
 from ds101.units import Seconds
 
 SLACK = 0.05  # The tolerance for the time of each step, in rounds.
@@ -169,7 +169,7 @@ class ProbeModel:
     def baseless_verdicts(self, *, suspected: bool) -> Iterator[CheckResult]:
         """Only the outcome of a probe, or news, changes a verdict to this one."""
         line = self._line
-        hearsay = {event.id for handler in line.handlers if "news" in handler[0].body for event in handler}
+        hearsay = {event.id for handler in line.handlers if news_of(handler[0]) is not None for event in handler}
 
         def justifies(probe: Probe, at: Seconds) -> bool:
             end = probe.ping.at + line.period

@@ -6,26 +6,35 @@ from collections.abc import Iterator
 
 from ds101.checks.result import CheckResult
 from ds101.event import Event
-from ds101.labs.lab03.analysis.timeline import STARTS, Timeline, verdict_of
+from ds101.labs.lab03.analysis.timeline import NEWS_RULE, PROBE_TYPES, STARTS, Timeline, news_of, verdict_of
 
 Entry = tuple[int, bool]
 INITIAL: Entry = (0, False)
+WHOLE_TABLE = "The news must be the whole table, and not only the recent changes."
 
 
 def _entry(event: Event, node: str) -> Entry:
-    return tuple(event.body.get("news", {}).get(node, INITIAL))
+    return tuple((news_of(event) or {}).get(node, INITIAL))
+
+
+def _has_entry(send: Event, node: str) -> bool:
+    """Return whether a message makes a statement about a node. Only a `Ping` or an `Ack` must have every entry."""
+    return send.type in PROBE_TYPES or node in send.body["news"]
 
 
 def _own_tables(cause: Event, effects: list[Event]) -> Iterator[Event]:
     """Yield the messages of a handler that carry news, except for an `Ack` that it passes on unchanged."""
     for event in effects:
-        if event.kind == "send" and "news" in event.body and not (cause.type == "Ack" and event.body == cause.body):
+        is_relayed = cause.type == "Ack" and event.body == cause.body
+        if event.kind == "send" and news_of(event) is not None and not is_relayed:
             yield event
 
 
 def _failure(line: Timeline, send: Event, subject: str, problem: str) -> CheckResult:
-    text = f"At {send.at:.2f} s, {send.src}'s {send.type} had the entry {_entry(send, subject)} for {subject}"
-    return line.failure(f"{text}, {problem}.", send.at - 1.5 * line.period, send.at)
+    is_missing = subject not in send.body["news"]
+    entry, rule = ("no entry", f" {WHOLE_TABLE}") if is_missing else (f"the entry {_entry(send, subject)}", "")
+    text = f"At {send.at:.2f} s, {send.src}'s {send.type} had {entry} for {subject}"
+    return line.failure(f"{text}, {problem}.{rule}", send.at - 1.5 * line.period, send.at)
 
 
 def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
@@ -33,7 +42,7 @@ def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
     tables: dict[str, dict[str, Entry]] = {}
     verdicts: dict[str, dict[str, bool]] = {}
     for cause, *effects in line.handlers:
-        node, has_news = cause.node, cause.kind == "deliver" and "news" in cause.body
+        node, has_news = cause.node, cause.kind == "deliver" and news_of(cause) is not None
         if cause.kind in STARTS:
             tables[node] = {peer: INITIAL for peer in line.nodes if peer != node}
             verdicts[node] = dict.fromkeys(tables[node], False)
@@ -47,12 +56,14 @@ def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
                 after[peer] = (after[peer][0], True)
         for send in _own_tables(cause, effects):
             for peer, entry in after.items():
-                if _entry(send, peer) not in (entry, before[peer]):  # A handler may send before it changes its table.
+                # A handler may send before it changes its table.
+                if _has_entry(send, peer) and _entry(send, peer) not in (entry, before[peer]):
                     yield _failure(line, send, peer, f"but its news and verdicts so far give {entry}")
         for peer, entry in after.items():
             if verdicts[node][peer] != entry[1]:
                 verb = "trusted" if entry[1] else "suspected"
                 text = f"At {cause.at:.2f} s, {node} {verb} {peer}, although its newest entry for {peer} was {entry}."
+                text += "" if has_news or cause.kind != "deliver" else f" {NEWS_RULE}"
                 yield line.failure(text, cause.at - 1.5 * line.period, cause.at)
 
 
@@ -63,7 +74,7 @@ def wrong_own_entries(line: Timeline) -> Iterator[CheckResult]:
         node = cause.node
         if cause.kind in STARTS:
             floors[node] = INITIAL
-        for send in _own_tables(cause, effects):
+        for send in (send for send in _own_tables(cause, effects) if _has_entry(send, node)):
             entry, floor = _entry(send, node), floors[node]
             if entry[1]:
                 yield _failure(line, send, node, "so it suspected itself")

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import cached_property
 from itertools import pairwise, permutations
 from math import inf
+from typing import Any
 
 from ds101.checks.result import CheckResult, broken
 from ds101.event import Event
@@ -18,6 +19,8 @@ from ds101.units import Seconds
 from ds101.world.faults import Link, Partition, StaleLink
 
 STARTS = ("start", "restart")
+PROBE_TYPES = ("Ping", "Ack")
+NEWS_RULE = "A message of your own counts as news only if it has a `news` field like that of a Ping."
 
 
 def verdict_of(event: Event) -> tuple[str, bool] | None:
@@ -25,6 +28,17 @@ def verdict_of(event: Event) -> tuple[str, bool] | None:
     if event.kind == "log" and event.detail.startswith((SUSPECTS, TRUSTS)):
         return event.detail.split()[-1], event.detail.startswith(SUSPECTS)
     return None
+
+
+def news_of(event: Event) -> Mapping[str, Any] | None:
+    """Return the news that a message carries, or None. A student's own message may carry news in the same form."""
+    news = event.body.get("news") if event.src else None
+    if not isinstance(news, Mapping):
+        return None
+    if event.type in PROBE_TYPES:
+        return news
+    is_table = all(isinstance(entry, list | tuple) and [*map(type, entry)] == [int, bool] for entry in news.values())
+    return news if is_table else None
 
 
 def without_timers(trace: Trace) -> Trace:

@@ -11,7 +11,7 @@ from ds101.labs.lab03.analysis.probes import (
 )
 from ds101.labs.lab03.analysis.protocol import ProbeModel
 from ds101.labs.lab03.analysis.tables import wrong_own_entries, wrong_peer_entries
-from ds101.labs.lab03.analysis.timeline import Timeline, without_timers
+from ds101.labs.lab03.analysis.timeline import Timeline, news_of, without_timers
 from ds101.labs.lab03.scenarios.systems import probe_rounds
 from ds101.labs.lab03.stages import REAL_SWIM, SWIM
 from ds101.labs.specification import property_of
@@ -20,7 +20,7 @@ from ds101.trials import Run
 
 def _if_refuted(line: Timeline) -> CheckResult:
     """Return a success only if some node passed on a peer's refutation, which shows that the tables are in use."""
-    entries = (item for send in line.sends for item in send.body.get("news", {}).items() if item[0] != send.src)
+    entries = (item for send in line.sends for item in (news_of(send) or {}).items() if item[0] != send.src)
     return holds() if any(entry[0] > 0 for _, entry in entries) else inconclusive("No refutation was passed on.")
 
 
@@ -87,7 +87,7 @@ def convergence(run: Run) -> CheckResult:
             verdict = f"trusted {peer}, which was down" if is_down else f"suspected {peer}, which was running"
             text = f"More than {rounds} rounds after the last fault, {node} {verdict}."
             return line.failure(text, line.end - len(line.nodes) * line.period, line.end)
-    if line.is_real and any(entry[1] for send in line.sends for entry in send.body.get("news", {}).values()):
+    if line.is_real and any(entry[1] for send in line.sends for entry in (news_of(send) or {}).values()):
         return holds()  # This short run has a crash, but no false suspicion to refute.
     return _if_refuted(line) if run.down else inconclusive("No node stayed down.")
 

@@ -22,6 +22,10 @@ from ds101.trials.fault_timeline import Span
 HEALTHY_PERIODS, DEAD_PERIODS = 2, 5
 MIN_PING_GAP, MAX_PING_GAP = 0.5, 1.5  # periods
 EPSILON = 1e-4  # An allowance for rounding, in seconds.
+PING_RULE = "Every backend, dead or alive, must be pinged every 0.5 to 1.5 periods."
+HEDGING_RULE = "A request may have only one outstanding attempt, which rules out hedged requests."
+LATE_RESULT_RULE = "Only the Result of an outstanding attempt may lead to a Response."
+PONG_RULE = "A backend with a recent Pong is healthy, however many of its attempts have timed out."
 
 
 class Rule(Enum):
@@ -137,7 +141,8 @@ class Monitor:
             if (
                 gap := self._now - self._pinged.get(backend, self._started)
             ) > MAX_PING_GAP * self._period + self._margin:
-                self._report(Rule.HEALTH, f"n1 had not pinged {backend} for {gap / self._period:.1f} periods.")
+                problem = f"n1 had not pinged {backend} for {gap / self._period:.1f} periods."
+                self._report(Rule.HEALTH, f"{problem} {PING_RULE}")
         for request in self._pending.values():
             waited = self._now - request.since - self._margin
             if request.state is State.OUTSTANDING and waited > (timeout := self._settings["TIMEOUT"]):
@@ -154,6 +159,8 @@ class Monitor:
         """Apply the event that triggers a handler, and return the request whose state it changed."""
         if event.kind in ("start", "restart", "crash"):
             self._reset(running=event.kind != "crash")
+        elif event.src == BALANCER:  # A message to itself tells the balancer nothing about a client or a backend.
+            return None
         elif event.type == "Request":
             self._tokens = min(self._tokens + 1, self._settings.get("MAX_TOKENS", 0))
             new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(**event.body)
@@ -194,7 +201,8 @@ class Monitor:
     def _check_send(self, send: Event) -> None:
         if send.type == "Ping":
             if (gap := self._now - self._pinged.get(send.dst, -inf)) < MIN_PING_GAP * self._period - EPSILON:
-                self._report(Rule.HEALTH, f"n1 pinged {send.dst} again after only {gap / self._period:.2f} periods.")
+                problem = f"n1 pinged {send.dst} again after only {gap / self._period:.2f} periods."
+                self._report(Rule.HEALTH, f"{problem} {PING_RULE}")
             self._pinged[send.dst] = self._now
             return
         is_forward = send.type == "Forward" and send.dst in self._backends
@@ -210,7 +218,8 @@ class Monitor:
     def _check_forward(self, request: _Request, send: Event) -> None:
         if request.state not in (State.NEW, State.WAITING):
             rule = Rule.BUDGET if self._retries and request.state is State.EXHAUSTED else Rule.REPLY
-            self._report(rule, f"n1 forwarded request {request.id}, which {request.state.value}.{request.budget}")
+            note = f" {HEDGING_RULE}" if request.state is State.OUTSTANDING else request.budget
+            self._report(rule, f"n1 forwarded request {request.id}, which {request.state.value}.{note}")
         if (send.body["attempt"], send.body["key"]) != (request.attempt + 1, request.key):
             expected = f"Forward({request.id}, {request.attempt + 1}, {request.key!r})"
             self._report(Rule.REPLY, f"n1 should have sent {expected}, but the fields were {dict(send.body)}.")
@@ -221,7 +230,7 @@ class Monitor:
                 self._report(
                     Rule.BACKOFF,
                     f"n1 retried request {request.id} only {waited:.3f} s after attempt {request.attempt} timed out. "
-                    f"That backoff must be between {limit / 2:g} and {limit:g} s.",
+                    f"That backoff must be between {limit / 2:g} and {limit:g} s, which rules out full jitter.",
                 )
         dead = [
             node
@@ -256,12 +265,14 @@ class Monitor:
             if send.body["value"] != request.value:
                 self._report(Rule.REPLY, f"{problem} with {send.body['value']!r} instead of {request.value!r}.")
         elif send.type != "Failed" or request.state not in (State.NEW, State.WAITING, State.EXHAUSTED):
-            self._report(Rule.REPLY, f"{problem}, which {request.state.value}.")
+            note = f" {LATE_RESULT_RULE}" if send.type == "Response" else ""
+            self._report(Rule.REPLY, f"{problem}, which {request.state.value}.{note}")
         elif request.state is State.WAITING and self._now - request.since < self._backoff_limit(request) / 2 - EPSILON:
             self._report(Rule.BUDGET, f"{problem}, which {request.state.value}.{request.budget}")
         elif request.state is not State.EXHAUSTED and (healthy := self._healthy(send.at)):
             age = (self._now - self._ponged[healthy[0]]) / self._period
-            self._report(Rule.AVAILABILITY, f"{problem}, although {healthy[0]}'s Pong was only {age:.1f} periods old.")
+            problem += f", although {healthy[0]}'s Pong was only {age:.1f} periods old."
+            self._report(Rule.AVAILABILITY, f"{problem} {PONG_RULE}")
         elif request.state is State.WAITING:
             self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
 
@@ -271,7 +282,7 @@ def _handler_runs(run: Run) -> Iterator[tuple[Event, list[Event]]]:
     events = [event for event in run.trace if event.node == BALANCER]
     sends = defaultdict[str | None, list[Event]](list)
     for event in events:
-        if event.kind == "send":
+        if event.kind == "send" and event.dst != BALANCER:
             sends[event.cause].append(event)
     for event in events:
         if event.kind in ("start", "restart", "crash", "deliver", "fire"):

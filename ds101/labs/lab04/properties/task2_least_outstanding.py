@@ -22,7 +22,8 @@ def busier_choice(monitor: Monitor) -> CheckResult | None:
                 return broken_at(
                     choice.at,
                     f"n1 forwarded request {choice.id} to {choice.backend}, whose load was "
-                    f"{choice.load}, although {other} was healthy and had a load of {load}.",
+                    f"{choice.load}, although {other} was healthy and had a load of {load}. "
+                    "The choice must compare all healthy backends.",
                 )
     return None
 

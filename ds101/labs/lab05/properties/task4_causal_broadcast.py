@@ -14,12 +14,13 @@ from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.explorer import View
 from ds101.labs.lab05.analysis.screens import posts_in, screens_in
 from ds101.labs.lab05.analysis.trace_filters import without_replies
-from ds101.labs.lab05.given import Said
+from ds101.labs.lab05.given import SHOWS, Said
 from ds101.labs.lab05.stages import BROADCAST_STAGES, BROADCAST_TRIAL_STAGES
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 
 NO_POSTS = "No node posted anything."
+QUIET_TIME = 0.05  # seconds, which is half of the time that a run continues after its last delayed message
 broadcast_property = partial(property_of, "lab05", needs=("CausalBroadcast",), shown=without_replies)
 
 
@@ -99,17 +100,29 @@ def causal_delivery(run: Run | View) -> CheckResult:
 def eventual_delivery(run: Run) -> CheckResult:
     """Once all messages have arrived, every node has delivered every post."""
     posts = posts_in(run)
-    arrived = {event.cause for event in run.trace if event.kind == "deliver"}
-    if any(event.kind == "send" and event.dst in run.states and event.id not in arrived for event in run.trace):
-        return inconclusive("When the run ended, messages were still in flight.")
     for node, screen in screens_in(run).items():
         delivered = Counter((author, text) for author, text, _ in screen)
         for author, text in posts - delivered:
+            if _may_still_deliver(run):
+                return inconclusive("When the run ended, messages were still in flight.")
             count = delivered[author, text]
             outcome = f"delivered it only {_times(count)}" if count else "never delivered it"
             written = f"{author} posted {text!r} {_times(posts[author, text])}"
             return broken(f"{written} and all messages have arrived, but {node} {outcome}.")
     return holds() if posts and len(run.states) > 1 else inconclusive(NO_POSTS)
+
+
+def _may_still_deliver(run: Run) -> bool:
+    """Return whether the messages in flight at the end of a run could lead to another delivery.
+
+    Heartbeats may always be in flight, so recent messages do not count once the screens have stopped changing.
+    """
+    arrived = {event.cause for event in run.trace if event.kind == "deliver"}
+    sends = [event for event in run.trace if event.kind == "send" and event.dst in run.states]
+    in_flight = [send for send in sends if send.id not in arrived]
+    quiet_since = run.ended_at - QUIET_TIME
+    shown = (event for event in run.trace if event.kind == "log" and event.detail.startswith(SHOWS))
+    return bool(in_flight) and (in_flight[0].at < quiet_since or any(event.at > quiet_since for event in shown))
 
 
 def _times(count: int) -> str:

@@ -26,6 +26,7 @@ class HolderModel(NodeModel):
         self.recent: dict[float, Seconds] = {}  # The requests since the last restart, whose grants it must use.
         self.binding: dict[int, Seconds] = {}  # The leases that those grants gave it.
         self.stale_tokens: set[int] = set()  # The holder may abandon a token that the store has refused.
+        self.released: dict[int, Seconds] = {}  # The time at which the holder gave up each of these tokens.
         self.saves: dict[str, Event] = {}  # This and the following are indexed by the address of a client's call.
         self.writes: dict[str, int] = {}
         self.store_replies: set[tuple[str, str]] = set()
@@ -35,6 +36,8 @@ class HolderModel(NodeModel):
 
     def observe(self, event: Event) -> None:
         at, body = event.at, event.body
+        if event.src == event.dst == self.node:  # A message to itself is neither a request nor a reply.
+            return
         match event.kind, event.type:
             case "start" | "restart", _:
                 self.request_due = (at, at + IMMEDIATELY * self.renewal)
@@ -47,6 +50,8 @@ class HolderModel(NodeModel):
                 self.request_due = (at, at + MAX_REQUEST_GAP * self.renewal)
                 self.requests.setdefault(body["asked_at"], at)
                 self.recent.setdefault(body["asked_at"], at)
+            case "send", "Release":
+                self.released.setdefault(body["token"], at)
             case "deliver", "Granted":
                 for requests, leases in (self.requests, self.leases), (self.recent, self.binding):
                     if body["asked_at"] in requests:
@@ -55,7 +60,7 @@ class HolderModel(NodeModel):
                 self.saves[event.src] = self.unhandled[event.src] = event
             case "deliver", "Written" | "Refused":
                 self.store_replies.add((body["client"], event.type))
-                if event.type == "Refused":
+                if event.type == "Refused" and body["client"] in self.writes:
                     self.stale_tokens.add(self.writes[body["client"]])
                 if body["client"] not in self.answered:
                     self.unhandled.setdefault(body["client"], event)
@@ -78,6 +83,9 @@ class HolderModel(NodeModel):
         checked_at = self.paused_at if at == self.resumed_at else at
         if token not in self.leases:
             self.report(EXPIRY, f"n1 wrote with token {token}, which it had never been granted.", at, at)
+        elif (released := self.released.get(token, -inf)) >= self.leases[token]:
+            headline = f"n1 wrote with token {token} at {at:.3f} s, but it had released that token at {released:.3f} s."
+            self.report(EXPIRY, f"{headline} A holder must never send Release.", released, at)
         elif checked_at > self.leases[token] + self.validity + ROUNDING:
             headline = f"n1 wrote with token {token} at {at:.3f} s, but it had requested that lease at"
             expiry = f"so it had to stop at {self.leases[token] + self.validity:.3f} s"
@@ -104,7 +112,8 @@ class HolderModel(NodeModel):
     def check_deadlines(self, now: Seconds) -> None:
         since, deadline = self.request_due
         if now > deadline:
-            self.report(RESPONSIVENESS, f"n1 sent no Acquire between {since:.3f} s and {now:.3f} s.", since, now)
+            headline = f"n1 sent no Acquire between {since:.3f} s and {now:.3f} s."
+            self.report(RESPONSIVENESS, f"{headline} It must send one every RENEWAL seconds.", since, now)
         for client, event in self.unhandled.items():
             if now > event.at + IMMEDIATELY * self.renewal:
                 headline = (

@@ -115,6 +115,10 @@ class ErraticService(Server):
             self.expiry = self.now() + self.LEASE
             self.set_timer(GrantDue(holder, self.token, request.asked_at), after=(0.0, delay * self.LEASE))
 
+    @on(Release)
+    def release(self, *_: object) -> None:
+        """Do nothing. Without a handler, the message would not be sent, and the checks would not see it."""
+
     @on(GrantDue)
     def grant(self, due: GrantDue) -> None:
         self.send(due.holder, Granted(due.token, due.asked_at))

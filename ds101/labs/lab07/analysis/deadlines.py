@@ -35,7 +35,8 @@ def first_reports(run: Run) -> dict[Task, Seconds]:
     """Return the time at which a worker first reported each of the job's tasks. It is infinite if none did."""
     times = dict.fromkeys(all_tasks(job_of(run)), inf)
     for event in run.trace:
-        if event.kind == "send" and event.type == "Done" and times.get(task := task_of(event)) == inf:
+        is_report = event.kind == "send" and event.type == "Done" and event.src != COORDINATOR
+        if is_report and times.get(task := task_of(event)) == inf:
             times[task] = event.at
     return times
 

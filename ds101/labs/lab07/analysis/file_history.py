@@ -29,7 +29,8 @@ def all_tasks(job: FileServer) -> list[Task]:
 
 def task_of(event: Event) -> Task:
     """Return the task that an event's message is or contains."""
-    return Task(**(event.body if event.type == "Task" else event.body["task"]["body"]))
+    fields = event.body if event.type == "Task" else event.body["task"]["body"]
+    return Task(fields["kind"], fields["number"])  # A student's subclass of `Task` may have more fields.
 
 
 def hides_a_write(event: Event) -> bool:

@@ -56,6 +56,11 @@ def worker_names(count: int) -> list[str]:
     return [f"n{number}" for number in range(2, count + 2)]
 
 
+def _task_in(done: Done) -> Task:
+    """Return the task that a worker reported, without any fields that a student's subclass adds."""
+    return Task(done.task.kind, done.task.number)
+
+
 class ScriptedAssignment(Message):
     """A request to the test coordinator to assign each of these tasks to each of these workers."""
 
@@ -109,8 +114,9 @@ class ScriptedCoordinator(Member):
 
     @on(Done)
     def record(self, done: Done, worker: str) -> None:
-        self.cancel_timer(ScriptedRetry(worker, done.task))
-        self.unfinished_maps = [task for task in self.unfinished_maps if task != done.task]
+        finished = _task_in(done)
+        self.cancel_timer(ScriptedRetry(worker, finished))
+        self.unfinished_maps = [task for task in self.unfinished_maps if task != finished]
         while self.postponed and not self.unfinished_maps:
             self.assign(*self.postponed.pop(0))
 
@@ -139,7 +145,7 @@ class RoundRobinCoordinator(Member):
 
     @on(Done)
     def record(self, done: Done, _: str) -> None:
-        self.done.append(done.task)
+        self.done.append(_task_in(done))
 
     @on(Wait)
     def wait(self, _: Wait, client: str) -> None:

@@ -21,6 +21,7 @@ from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 
 CONTEXT = 0.01  # A report also shows the events in this many seconds before the evidence.
+COMBINER_RULE = "A map task must write every pair that map returns, which rules out a combiner."
 
 
 @property_of(
@@ -111,7 +112,10 @@ def _output_error(task: Task, job: FileServer, files: Memory) -> str:
     else:
         groups = group(pair for file in job.inputs(task) for pair in files.read(file))
         expected = {key: [job.JOB.reduce(key, values)] for key, values in groups.items()}
-    return difference(group(pair for file in job.outputs(task) for pair in files.read(file)), expected)
+    actual = group(pair for file in job.outputs(task) for pair in files.read(file))
+    error = difference(actual, expected)
+    is_combined = actual.keys() == expected.keys() and all(len(values) == 1 for values in actual.values())
+    return f"{error} {COMBINER_RULE}" if error and is_combined and task.kind == "map" else error
 
 
 def _partition_error(task: Task, job: FileServer, files: Memory, partitions: dict[str, tuple[int, str]]) -> str:

@@ -37,7 +37,7 @@ def phase_ordering(run: Run) -> CheckResult:
     result, job = inconclusive("No reduce task was assigned."), job_of(run)
     sent, received = set[Task](), set[Task]()
     for event in run.trace:
-        if event.type == "Done" and event.kind in ("send", "deliver"):
+        if event.type == "Done" and event.kind in ("send", "deliver") and event.src != COORDINATOR:
             (sent if event.kind == "send" else received).add(task_of(event))
         elif event.kind == "restart" and event.node == COORDINATOR:
             received |= sent  # A real process that is killed can lose the record of its last deliveries.

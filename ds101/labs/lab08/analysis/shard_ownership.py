@@ -43,7 +43,7 @@ class _Server:
 
 def demands(run: Run) -> Iterator[Demand]:
     """Yield each request that a server had to answer, and each handover of a shard that it had to keep."""
-    model = _Model(run)
+    model, may_pull = _Model(run), not _pushes_shards(run)
     for event in run.trace:
         yield from model.overdue(event.at)
         if event.type == "Configuration" and event.kind in ("send", "deliver"):
@@ -56,8 +56,28 @@ def demands(run: Run) -> Iterator[Demand]:
             yield from model.hand_over(event)
         elif event.kind in ("crash", "pause"):
             model.stop(event)
-        elif event.kind == "deliver" and event.type not in ("InstallShard", "ShardInstalled"):
+        elif may_pull and event.kind == "deliver" and event.type not in ("InstallShard", "ShardInstalled"):
             model.servers[event.dst].contested |= model.servers[event.src].ever_assigned
+
+
+def _pushes_shards(run: Run) -> bool:
+    """Return whether a server began a handover on its own initiative, instead of waiting for the new owner to ask.
+
+    Other messages between such servers cannot take a shard away, so they do not excuse a server from answering.
+    """
+    unprompted: set[str | None] = set()  # The events that started a handler without a request from another server.
+    crashed, handovers = set[str](), set[tuple[int, int]]()
+    for event in run.trace:
+        if event.kind == "crash":  # After a restart, a timer may continue a handover that was requested earlier.
+            crashed.add(event.node)
+        elif event.kind == "fire" or (event.kind == "deliver" and event.src == CONTROLLER):
+            unprompted.add(event.id)
+        elif event.kind == "send" and event.type == "InstallShard" and "shard" in event.body:
+            handover = event.body["shard"], event.body["version"]
+            if handover not in handovers and event.cause in unprompted and event.src not in crashed:
+                return True
+            handovers.add(handover)
+    return False
 
 
 class _Model:

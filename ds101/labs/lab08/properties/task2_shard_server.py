@@ -60,7 +60,8 @@ def migration_completion(run: Run) -> CheckResult:
         if not is_correct:
             return broken(
                 f"Shard {shard} is assigned to {owners[shard]}. After the deadline, {operation.node} received a "
-                f"request for it and replied with {operation.reply or 'nothing'}.",
+                f"request for it and replied with {operation.reply or 'nothing'}. "
+                "The owner must answer, and every other server must reply NotMine instead of forwarding the request.",
                 evidence=Span(0.0, operation.ended or run.ended_at),
             )
     for event in run.trace:

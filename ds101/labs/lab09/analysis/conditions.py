@@ -83,7 +83,10 @@ def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[str]:
     for exchange in found:
         for server, _at, _value, view in exchange.answers:
             if view and view.primary != server:
-                yield f"{server} answered {exchange}, although it was in view {view.number} and not the primary."
+                yield (
+                    f"{server} answered {exchange}, although it was in view {view.number} and not the primary. "
+                    "Only the primary may reply."
+                )
             elif view and view.number < exchange.successor.number and exchange.successor.primary != server:
                 yield (
                     f"{server}, the deposed primary of view {view.number}, answered {exchange}, which began after "

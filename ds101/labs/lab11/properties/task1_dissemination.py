@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.labs.lab11.analysis.reads import NO_FINAL_READ, final_reads, format_items, period_of
-from ds101.labs.lab11.given import Gossip, Seen, Tell
+from ds101.labs.lab11.given import Seen, Tell
 from ds101.labs.lab11.stages import RUMOR_STAGES
 from ds101.labs.specification import property_of
 from ds101.labs.stages.trace_filters import requests_and_faults
@@ -62,9 +62,10 @@ def dissemination(run: Run) -> CheckResult:
 def message_complexity(run: Run) -> CheckResult:
     """Averaged over all nodes, a node sends at most two messages per round."""
     sent = [event for event in run.trace if event.kind == "send" and {event.src, event.dst} <= run.classes.keys()]
-    if not any(event.type == Gossip.__name__ for event in sent):
-        return inconclusive("No node sent a Gossip message.")
+    if not sent:
+        return inconclusive("No node sent a message to another node.")
     average = len(sent) / len(run.classes) / (run.ended_at / period_of(run) + PARTIAL_ROUNDS)
     if average > MAX_MESSAGES:
-        return broken(f"Each node sent {average:.1f} messages per round, but the limit is {MAX_MESSAGES}.")
+        limit = f"the limit is {MAX_MESSAGES}, including replies and acknowledgments"
+        return broken(f"Each node sent {average:.1f} messages per round, but {limit}.")
     return holds()

@@ -1,0 +1,31 @@
+"""Rename a student's message or timer class that happens to have the name of one of the harness's own.
+
+Messages are identified by class name, so two classes in one run cannot share a name. Students do not know the names of
+the harness's types, and those names cannot change, because replay lines contain them. A student's `Retry` therefore
+becomes `Retry_`. This happens before a solution is exported, so the judge sees the same names as the notebook.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable
+from typing import Any
+
+from ds101.model.code_transfer import walk
+from ds101.model.messages import Message, Timer
+
+
+def rename_clashing_types(lab: str, parts: Iterable[Any]) -> None:
+    """Append an underscore to the name of each of a solution's types that the lab uses but does not export."""
+    package = f"ds101.labs.{lab}"
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith(f"{package}.")]
+    used = {value.__name__ for module in modules for value in vars(module).values() if _is_event_type(value)}
+    hidden = used - set(dir(sys.modules.get(package)))
+    for reference in walk(list(parts)) if hidden else ():
+        kind = reference.value
+        if _is_event_type(kind) and kind.__name__ in hidden and not kind.__module__.startswith("ds101."):
+            kind.__name__ += "_"
+
+
+def _is_event_type(value: Any) -> bool:
+    return isinstance(value, type) and issubclass(value, Message | Timer)
