@@ -8,6 +8,7 @@ from __future__ import annotations
 from functools import partial
 
 from autograder.mutants import listed
+from autograder.mutants.lab13 import extensions
 
 CONSISTENCY, VOTING = "a follower's log", "a follower's vote"
 COMMIT_RULE, REPLICATION = "a leader counts", "followers catch up"
@@ -219,4 +220,9 @@ CORRECT = [
             IS_NEW: "if request.number > number or (request.number == number and request.value is None):",
         },
     ),
+    mutant("pre-vote with a clock: it ignores candidates while it has a leader", extensions.PRE_VOTE_WITH_CLOCK),
+    mutant("pre-vote and CheckQuorum: its messages extend the given ones", extensions.PRE_VOTE_AND_CHECK_QUORUM),
+    mutant("CheckQuorum with a clock: a leader without a quorum campaigns again", extensions.CHECK_QUORUM_WITH_CLOCK),
+    mutant("optimized replication: no-op entries, batches and pipelining", extensions.OPTIMIZED_REPLICATION),
+    mutant("extra messages: it reports its status to everyone", extensions.EXTRA_MESSAGES),
 ]

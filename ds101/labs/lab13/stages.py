@@ -7,7 +7,7 @@ from functools import partial
 from random import Random
 
 from ds101.labs.lab13.harness.nodes import FAST, SLOW, nodes_of
-from ds101.labs.lab13.scenarios.log_histories import follower, takeover
+from ds101.labs.lab13.scenarios.log_histories import follower, leaderless_voter, takeover
 from ds101.labs.lab13.scenarios.systems import busy_cluster, cluster, growth_trials, leader
 from ds101.labs.stages import ProcessStage, SimulationStage
 from ds101.processes.timer_resolution import WINDOWS_TICK
@@ -53,6 +53,7 @@ _FORMER_COMPACT_STORES = {
 }
 
 FOLLOWER = _simulated("Follower", "single follower", follower, 200, _FORMER_FOLLOWER)
+VOTER = _simulated("Follower", "follower without a leader", leaderless_voter, 40)
 LEADER_TAKEOVER = _simulated("Leader", "follower that becomes leader", partial(takeover, replies=False), 40)
 LEADER = _simulated("Leader", "leader among test peers", leader, 40, _FORMER_LEADERS)
 STORE_TAKEOVER = _simulated("Store", "follower that becomes leader", takeover, 50)

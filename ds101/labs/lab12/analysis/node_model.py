@@ -13,6 +13,7 @@ from typing import Any
 from ds101.checks.result import CheckResult, broken
 from ds101.event import Event
 from ds101.labs.lab12.analysis.ballots import describe_minority
+from ds101.labs.lab12.analysis.own_messages import highest_number
 from ds101.labs.lab12.given import LOGS, Entry, Member
 from ds101.trials.fault_timeline import Span
 from ds101.units import Seconds
@@ -20,6 +21,13 @@ from ds101.units import Seconds
 TIMER_TOLERANCE = 0.001  # A real timer may fire this many seconds early.
 PROMPT = 0.9  # A message that is due immediately may be this many heartbeat intervals late.
 MAX_EQUAL_TIMEOUTS = 20  # Even a solution that rounds its timeouts to a few values does not draw this many equal ones.
+
+NO_PRE_VOTE = "This lab rules out pre-vote: the timeout itself must start the election, with a RequestVote."
+NO_STICKINESS = "This lab rules out leader stickiness: a node must consider a candidate even while it has a leader."
+STEP_DOWN_RULE = (
+    "A leader may step down only for a higher term, or if no majority has sent it a HeartbeatReply for a minimum "
+    "election timeout (CheckQuorum). This lab rules out leadership transfer."
+)
 
 
 class Rule(Enum):
@@ -59,11 +67,13 @@ class NodeModel:
         self.min_term, self.min_term_reason = self.sent_term, f"sent a message for term {self.sent_term}"
         self.election_term = self.leader_term = self.counted_term = 0  # The latest ones since the node started.
         self.running, self.timeout_rule = True, Rule.TIMES_OUT
-        self.handler_at, self.in_timer = at, False
+        self.handler_at, self.timer = at, ""  # The type of the timer whose handler is running, if any.
         # The messages that the node must send, by type and receiver, with the start and length of the time allowed.
         self.owed: dict[tuple[str, str], tuple[Seconds, Seconds, Rule, str]] = {}
         self.replied_at: dict[str, Seconds] = {}
         self.last_timeout, self.equal_timeouts = 0.0, 0
+        # These only serve to name the technique that a violation may be due to.
+        self.has_had_leader, self.ignored_term, self.sent_at_timeout = False, 0, ""
         self._require_reset(at, "started")
 
     def _require_reset(self, at: Seconds, reason: str) -> None:
@@ -85,6 +95,8 @@ class NodeModel:
                 f"{self.name} had no reason to reset its election timer after {self.may_reset_at:.2f} s, but it had "
                 f"not started an election by {deadline:.2f} s."
             )
+            if self.sent_at_timeout:
+                problem += f" It sent {self.sent_at_timeout} instead. {NO_PRE_VOTE}"
             self._report(self.timeout_rule, problem, self.may_reset_at - self.longest, deadline)
 
     def advance(self, event: Event, highest_term: int) -> None:
@@ -95,7 +107,7 @@ class NodeModel:
             if at > since + allowed and rule not in self.violations:
                 self._report(rule, f"{self.name} {problem.format(receiver)}", since, since + allowed)
         if kind in ("deliver", "fire"):
-            self.handler_at, self.in_timer = at, kind == "fire"
+            self.handler_at, self.timer = at, event.type if kind == "fire" else ""
         if kind == "send":
             self._send(event, event.body["term"])
         elif kind == "deliver":
@@ -107,7 +119,16 @@ class NodeModel:
         elif kind in ("crash", "pause", "resume"):
             self.running, self.may_reset_at, self.owed = kind == "resume", at, {}
             if kind == "crash" and event.cause:  # The interrupted handler may have stored a vote that it never sent.
-                self.max_term = self.spent_term = self.max_term + self.in_timer
+                self.max_term = self.spent_term = self.max_term + bool(self.timer)
+
+    def note_own_message(self, event: Event, highest_term: int) -> None:
+        """Process a message of a type that the student defined. It fulfills no duty, but it may carry a term."""
+        if event.kind == "send" and self.timer == "ElectionTimeout":
+            self.sent_at_timeout = event.type
+        elif event.kind == "deliver":
+            self.handler_at, self.timer = event.at, ""
+            if (term := min(highest_number(event.body), highest_term)) > self.max_term:
+                self.max_term, self.may_reset_at, self.owed = term, event.at, {}
 
     def _enter(self, term: int, event: Event) -> None:
         if term > self.min_term:
@@ -116,6 +137,8 @@ class NodeModel:
             self.may_reset_at, self.owed = event.at, {}
 
     def _receive(self, event: Event, term: int) -> None:
+        if event.type == "RequestVote" and term > self.min_term and self.has_had_leader:
+            self.ignored_term = term
         self._enter(term, event)
         sender, is_current = event.src, term >= self.max_term
         self.max_term = max(self.max_term, term)
@@ -126,10 +149,11 @@ class NodeModel:
                 if is_current and term > self.spent_term:
                     rule = Rule.VOTES_FOR_BETTER_LOG if log > own_log else Rule.VOTES_FOR_EQUAL_LOG
                     problem = f"did not vote for {{}} in term {term}, although that was the first eligible candidate."
+                    problem += f" {NO_STICKINESS}" if self.has_had_leader else ""
                     self._owe("Vote", [sender], event.at, rule, problem)
                 self.spent_term = max(self.spent_term, term)
         elif event.type == "Heartbeat" and term == self.min_term:
-            self.may_reset_at = event.at
+            self.may_reset_at, self.has_had_leader = event.at, True
             self.spent_term = max(self.spent_term, term)  # A vote is useless once its term has a leader.
             if is_current:
                 self._require_reset(event.at, f"heard from {sender}, the leader of its term")
@@ -157,6 +181,7 @@ class NodeModel:
                 self._require_reset(self.handler_at, f"voted for {event.dst}")
         if term < self.min_term:
             problem = f"{self.name} sent a {event.type} for term {term} after it had {self.min_term_reason}."
+            problem += f" {NO_STICKINESS}" if self.ignored_term == self.min_term else ""
             self._report(Rule.SENDS_CURRENT_TERM, problem)
         if event.type == "RequestVote":
             if term != self.election_term:
@@ -182,7 +207,7 @@ class NodeModel:
             )
             self._report(Rule.TIMES_OUT, problem, self.reset_at, event.at)
         if self.simulated and any(rule is Rule.KEEPS_LEADING for _, _, rule, _ in self.owed.values()):
-            problem = f"{action}, although it was the leader of term {self.leader_term}."
+            problem = f"{action}, although it was the leader of term {self.leader_term}. {STEP_DOWN_RULE}"
             self._report(Rule.KEEPS_LEADING, problem, self.reset_at, event.at)
         self.equal_timeouts = 1 + self.equal_timeouts * (abs(waited - self.last_timeout) < 1e-6)
         if self.equal_timeouts == MAX_EQUAL_TIMEOUTS:
@@ -190,7 +215,7 @@ class NodeModel:
             self._report(Rule.RANDOMIZES_TIMEOUT, problem, event.at - 2 * waited, event.at)
         self._enter(term, event)
         self.election_term, self.spent_term = term, max(self.spent_term, term)
-        self.last_timeout, self.timeout_rule = waited, Rule.TIMES_OUT
+        self.last_timeout, self.timeout_rule, self.sent_at_timeout = waited, Rule.TIMES_OUT, ""
         self._require_reset(self.handler_at, "started its previous election")
         self._owe("RequestVote", self.peers, event.at, Rule.ASKS_ALL_PEERS, f"did not ask {{}} to vote in term {term}.")
 
@@ -202,10 +227,11 @@ class NodeModel:
                 problem = f"{self.name} still acted as the leader of term {term} after it restarted."
                 self._report(Rule.LEADS_WITH_MAJORITY, problem)
             self.leader_term, self.replied_at = term, dict.fromkeys(self.peers, event.at)
+            self.has_had_leader = True
         # With CheckQuorum, a leader that has no recent replies from a majority may step down before its next heartbeat.
         self.may_reset_at, self.timeout_rule = event.at + self.interval, Rule.TIMES_OUT_AFTER_LEADING
         self.owed.pop(("Heartbeat", event.dst), None)
         recent = event.at + self.interval - self.shortest + TIMER_TOLERANCE
         if 1 + sum(at > recent for at in self.replied_at.values()) >= self.majority:
             problem = f"was the leader of term {term}, but it sent {{}} no heartbeat for a minimum election timeout."
-            self._owe("Heartbeat", [event.dst], event.at, Rule.KEEPS_LEADING, problem)
+            self._owe("Heartbeat", [event.dst], event.at, Rule.KEEPS_LEADING, f"{problem} {STEP_DOWN_RULE}")

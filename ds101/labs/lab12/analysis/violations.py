@@ -5,6 +5,7 @@ from __future__ import annotations
 from ds101.checks.result import CheckResult, holds, inconclusive
 from ds101.event import RECONSTRUCTED
 from ds101.labs.lab12.analysis.node_model import NodeModel, Rule
+from ds101.labs.lab12.analysis.own_messages import own_types
 from ds101.labs.lab12.harness.directed_peers import PEER_ATTRIBUTES
 from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
 from ds101.trace import Trace
@@ -30,6 +31,7 @@ def check_rules(run: Run, *rules: Rule, needs: tuple[str, ...] = ()) -> CheckRes
 def _run_models(run: Run) -> tuple[dict[Rule, CheckResult], set[str]]:
     violations: dict[Rule, CheckResult] = {}
     nodes, sent_types, highest_term = tuple(run.classes), set(), 0
+    own = own_types(run)
     models = {
         name: NodeModel(name, nodes, node, violations, simulated=bool(run.crash_sites))
         for name, node in run.classes.items()
@@ -48,6 +50,8 @@ def _run_models(run: Run) -> tuple[dict[Rule, CheckResult], set[str]]:
             model.advance(event, highest_term)
         elif event.kind in NODE_KINDS:
             model.advance(event, highest_term)
+        elif event.type in own:
+            model.note_own_message(event, highest_term)
     for model in models.values():
         model.check_election_deadline(run.ended_at)
     return violations, sent_types

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 Body = Mapping[str, Any]
+READ_RULE = "Reads must go through the log: this lab rules out read index and lease reads."
 
 
 class Position(NamedTuple):
@@ -65,7 +66,8 @@ class CommittedLog:
         action = f"read {key!r}" if request["value"] is None else f"write {request['value']!r} to {key!r}"
         reply = f"replied {value!r} to request {number} of {client} ({action})"
         if (client, number) not in self._versions:
-            return f"{reply} before that request was committed."
+            rule = f" {READ_RULE}" if request["value"] is None else ""
+            return f"{reply} before that request was committed.{rule}"
         correct = self._values[key][self._versions[client, number] :]
         # Executing a read again is harmless, so its reply may also be a newer value.
         is_correct = value in (correct if request["value"] is None else correct[:1])

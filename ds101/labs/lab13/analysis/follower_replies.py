@@ -8,12 +8,13 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.labs.lab13.harness.follower_model import FollowerModel, common_length
-from ds101.labs.lab13.harness.nodes import NO_COMPACTION
+from ds101.labs.lab13.harness.nodes import NO_COMPACTION, Timing
 from ds101.labs.lab13.harness.peers import STUDENT
 from ds101.trace import Event
 from ds101.trials import Run
 
 Body = Mapping[str, Any]
+REPLY_TYPES = {"AppendEntries": "AppendReply", "RequestVote": "Vote"}
 
 
 def check_replies(run: Run, kind: str) -> CheckResult:
@@ -22,16 +23,22 @@ def check_replies(run: Run, kind: str) -> CheckResult:
     A crash inside a handler leaves several correct states, so this tracks all that fit the replies so far. Replies of
     the other type rule out nothing, because one bug would otherwise be reported as two.
     """
-    compacts = run.settings["MOST_ENTRIES"] < NO_COMPACTION
-    replies = {event.cause: event.body for event in run.trace if event.kind == "send"}
-    events = [event for event in run.trace if event.node == STUDENT and event.kind in ("deliver", "crash")]
-    states, result = {FollowerModel()}, inconclusive(f"n1 received no {kind}.")
-    for event, following in pairwise([*events, None]):
+    compacts, max_timeout = run.settings["MOST_ENTRIES"] < NO_COMPACTION, Timing.of(run.settings).max_timeout
+    replies = {(event.cause, event.dst, event.type): event.body for event in run.trace if event.kind == "send"}
+    states, result = {FollowerModel()}, inconclusive(f"n1 answered no {kind}.")
+    started_at, knows_leader = 0.0, False
+    for event, following in pairwise([*_scripted_events(run), None]):
         if event is None or event.kind == "crash":
             continue
-        reply = replies.get(event.id)
-        if event.type not in ("AppendEntries", "RequestVote") or (reply is None and following is None):
+        if event.kind == "restart":
+            started_at, knows_leader = event.at, False
+            continue
+        reply = replies.get((event.id, event.src, REPLY_TYPES[event.type]))
+        if reply is None and following is None:
             break
+        knows_leader |= event.type == "AppendEntries"
+        may_be_sticky = event.type == "RequestVote" and (knows_leader or event.at <= started_at + max_timeout)
+        excused = {state for before in states for state in _sticky(before, event, reply, knows_leader) if may_be_sticky}
         if reply is None and following and following.kind == "crash":
             if kind == "RequestVote" and event.body.get("entries"):
                 break  # A bug in storing the log could now cause a wrong vote.
@@ -40,9 +47,34 @@ def check_replies(run: Run, kind: str) -> CheckResult:
             states = {state for before in states for state in _successors(before, event)}
         elif fitting := {state for before in states for state in _fitting(before, event, reply, compacts)}:
             states, result = fitting, holds()
+        elif excused:
+            states = set()
         else:
             return broken(_describe(max(states), event, reply))
+        states |= excused
     return result
+
+
+def _scripted_events(run: Run) -> Iterator[Event]:
+    """Yield the crashes and restarts of n1 and the script's messages to it, for as long as it is only a follower."""
+    for event in run.trace:
+        if event.node != STUDENT:
+            continue
+        is_scripted = event.kind == "deliver" and event.src not in run.classes
+        if (event.kind, event.type) == ("send", "RequestVote") or (is_scripted and event.type not in REPLY_TYPES):
+            return
+        if is_scripted or event.kind in ("crash", "restart"):
+            yield event
+
+
+def _sticky(before: FollowerModel, event: Event, reply: Body | None, knows_leader: bool) -> Iterator[FollowerModel]:
+    """Yield the states of a follower that turns down any candidate while it believes that a leader is alive.
+
+    This is leader stickiness (Ongaro 2014, section 4.2.3). A node that has just started may assume a leader, too.
+    """
+    for after in (before, before.in_term(event.body["term"])) if knows_leader else (before,):
+        if reply in (None, {"term": after.term, "granted": False}):
+            yield after
 
 
 def _handle(state: FollowerModel, event: Event) -> tuple[FollowerModel, Body]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ds101.checks.result import CheckResult, broken, first_broken, holds, inconclusive
+from ds101.labs.lab13.analysis.committed_log import READ_RULE
 from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor
 from ds101.labs.lab13.given import Reply
 from ds101.labs.lab13.harness.nodes import Timing
@@ -44,7 +45,7 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
             if reply.at < end and reply.body["success"] and reply.body["index"] > matched.get(node, 0):
                 matched[node], progress_at = reply.body["index"], max(progress_at, reply.at)
     problems = [
-        f"{node} had acknowledged only {matched.get(node, 0)} of its {last} entries"
+        f"{node} had acknowledged only {matched.get(node, 0)} of its {last} entries."
         for node in followers
         if matched.get(node, 0) < last
     ]
@@ -52,16 +53,18 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
     if has_majority:
         logged = [request for _, request in monitor.log.entries.values()]
         missing = [event.body for event in leadership.requests if event.at <= begin and event.body not in logged]
-        problems += [f"it had not replicated request {body['number']} of {body['client']}" for body in missing]
+        for body in missing:
+            rule = f" {READ_RULE}" if body["value"] is None else ""
+            problems.append(f"it had not replicated request {body['number']} of {body['client']}.{rule}")
         if last in leadership.own_entries and committed < last:
-            problems.append(f"a majority stored entry {last}, but the announced commit index was {committed}")
+            problems.append(f"a majority stored entry {last}, but the announced commit index was {committed}.")
     if not problems:
         return holds() if has_majority and last in leadership.own_entries else inconclusive("No entry was committed.")
     if end - progress_at < REPLICATION_INTERVALS * heartbeat:
         return inconclusive("The leader was still making progress when the run ended.")
     return broken(
         f"{leadership.node} was the leader of term {leadership.term}. After {(end - progress_at) / heartbeat:.0f} "
-        f"heartbeat intervals without faults or progress, {problems[0]}.",
+        f"heartbeat intervals without faults or progress, {problems[0]}",
         evidence=Span(progress_at - 3 * heartbeat, progress_at + 3 * heartbeat),
     )
 

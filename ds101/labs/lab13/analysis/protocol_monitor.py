@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.event import NOT_KEPT, RECONSTRUCTED
+from ds101.labs.lab12.analysis.own_messages import highest_number, own_types
 from ds101.labs.lab13.analysis.committed_log import Body, CommittedLog, Position
 from ds101.labs.lab13.harness.nodes import Timing, peers_in
 from ds101.trace import Event
@@ -23,6 +24,7 @@ from ds101.units import Seconds
 
 FROM_LEADER = ("AppendEntries", "InstallSnapshot")
 WITH_TERM = (*FROM_LEADER, "AppendReply", "RequestVote", "Vote")
+REPLY_TYPES = {"Request": "NotLeader", **dict.fromkeys(FROM_LEADER, "AppendReply")}
 
 
 class Rule(Enum):
@@ -48,7 +50,7 @@ class Sent(NamedTuple):
 
 @dataclass
 class Leadership:
-    """One leader's term, until it crashed or learned of a higher term."""
+    """One leader's term, until it crashed or may have learned of a higher term."""
 
     node: str
     term: int
@@ -82,6 +84,8 @@ class _Node:
     max_commit: int = 0
     heard_at: Seconds = -inf
     candidate_in: int = 0  # The term of its latest election since it started.
+    candidate_at: Seconds = -inf
+    received_own: bool = False  # Whether it has received a type of message that the student defined.
     leadership: Leadership | None = None
     delivery: _Delivery | None = None
     last_message: str = ""  # The ID of the latest delivery of a Raft message or a request.
@@ -116,6 +120,8 @@ class Monitor:
         self._leaders: dict[int, str] = {}
         self._votes: dict[tuple[str, int], str] = {}  # By voter and term.
         self._voters = defaultdict[tuple[str, int], set[str]](set)  # The votes that reached each candidate in a term.
+        self._candidacies: dict[tuple[str, str], Body] = {}  # The latest vote request, by voter and candidate.
+        self._own_types = own_types(run)
         self._requests: dict[str, Body] = {}  # By the address of the attempt.
         # On real processes, events can be missing. Only contradictions between the leaders' messages count there.
         is_complete = not run.settings.get("real")
@@ -178,18 +184,23 @@ class Monitor:
             node.leadership.ended = min(node.leadership.ended, event.at)
 
     def _adopt(self, node: _Node, event: Event) -> None:
-        node.term, node.max_term = max(node.term, event.body["term"]), max(node.max_term, event.body["term"])
-        if node.leadership and node.leadership.term < node.term:
+        node.term = max(node.term, event.body["term"])
+        self._may_adopt(node, event, node.term)
+
+    def _may_adopt(self, node: _Node, event: Event, term: int) -> None:
+        """Note a term that the node may have adopted or ignored. Its next message shows which it did."""
+        node.max_term = max(node.max_term, term)
+        if node.leadership and node.leadership.term < term:
             node.leadership.ended = min(node.leadership.ended, event.at)
 
     def _deliver(self, node: _Node, event: Event) -> None:
         if (unanswered := node.delivery) and unanswered.is_current:
             if unanswered.event.type == "Request":
-                self._report(
-                    Rule.REDIRECT, event, "was not the leader, but it did not answer a request with NotLeader."
-                )
+                text = "was not the leader, but it did not answer a request with NotLeader."
+                self._report(Rule.REDIRECT, event, f"{text} This lab rules out forwarding or queuing it instead.")
             elif unanswered.event.type in FROM_LEADER:
-                self._report(Rule.ACCEPT, event, f"did not reply to an {unanswered.event.type} of the current leader.")
+                text = f"did not send an AppendReply for an {unanswered.event.type} of the current leader."
+                self._report(Rule.ACCEPT, event, f"{text} This lab rules out delayed or batched acknowledgments.")
         node.delivery, body = None, event.body
         node.last_message = event.id if event.type in (*WITH_TERM, "Request") else ""
         if event.type == "Request":
@@ -202,17 +213,23 @@ class Monitor:
         elif event.type in FROM_LEADER:
             self._receive_entries(node, event)
         elif event.type == "RequestVote":
-            node.delivery = _Delivery(event)
+            self._candidacies[event.node, event.src] = body
+            self._may_adopt(node, event, body["term"])  # With leader stickiness, the node ignores the request.
+        elif event.type in self._own_types:
+            node.received_own = True
+            if sender := self._nodes.get(event.src):  # A pre-vote, for example, is for its sender's next term.
+                self._may_adopt(node, event, min(highest_number(body), sender.max_term + 1))
         elif event.type == "Vote" and body["granted"] and (voters := self._voters.get((event.node, body["term"]))):
             voters.add(event.src)
-            # A node that has crashed since it was a candidate may ignore its votes.
-            if 2 * len(voters) > self._size and body["term"] == node.max_term == node.candidate_in:
+            # A candidate may ignore its votes once it has crashed, or has timed out and asked for pre-votes.
+            is_in_time = event.at - node.candidate_at < self._timing.min_timeout
+            if 2 * len(voters) > self._size and body["term"] == node.max_term == node.candidate_in and is_in_time:
                 self._leadership(node, event)
         elif event.type == "AppendReply" and (leadership := self.leaderships.get((event.node, body["term"]))):
             leadership.replies[event.src].append(event)
-            if body["success"]:
+            if body["success"] and event.src != event.node:
                 self._count_copies(node, leadership, event)
-        if event.type in WITH_TERM:
+        if event.type in WITH_TERM and event.type != "RequestVote":
             self._adopt(node, event)
 
     def _leadership(self, node: _Node, event: Event) -> Leadership:
@@ -247,14 +264,14 @@ class Monitor:
         body, delivery = event.body, node.delivery
         if event.type in (*FROM_LEADER, "RequestVote") and body["term"] < node.term:
             self._report(Rule.ELECTION, event, f"sent {event.type} in term {body['term']} after seeing {node.term}.")
-        if delivery and event.cause == delivery.event.id and event.dst == delivery.event.src:
-            if delivery.event.type != "Request" or event.type == "NotLeader":
-                node.delivery = None
-            if event.type == "AppendReply" and delivery.event.type in FROM_LEADER:
+        is_response = delivery and event.cause == delivery.event.id and event.dst == delivery.event.src
+        if delivery and is_response and event.type == REPLY_TYPES[delivery.event.type]:
+            node.delivery = None
+            if event.type == "AppendReply":
                 self._acknowledge(node, delivery, event)
-            elif event.type == "Vote" and body["granted"] and delivery.event.type == "RequestVote":
-                self._vote(node, event, event.dst, delivery.event.body)
-        if event.type == "RequestVote":
+        if event.type == "Vote" and body["granted"] and (request := self._candidacies.get((event.node, event.dst))):
+            self._vote(node, event, event.dst, request)
+        elif event.type == "RequestVote":
             self._campaign(node, event)
         elif event.type in FROM_LEADER:
             self._lead(node, event)
@@ -263,6 +280,8 @@ class Monitor:
         if event.type in WITH_TERM:
             node.sent_term = max(node.sent_term, body["term"])
             self._adopt(node, event)
+            if event.type != "Vote":  # Only a repeated vote may be for another term than the current one.
+                node.max_term = node.term
 
     def _vote(self, node: _Node, event: Event, candidate: str, request: Body) -> None:
         term, last = event.body["term"], Position(request["last_log_index"], request["last_log_term"])
@@ -285,6 +304,7 @@ class Monitor:
         self._vote(node, event, event.node, body)
         self._confirm(node, event, [Position(body["last_log_index"], body["last_log_term"])])
         self._voters[event.node, body["term"]], node.candidate_in = {event.node}, body["term"]
+        node.candidate_at = event.at
 
     def _confirm(self, node: _Node, event: Event, positions: list[Position]) -> None:
         """Record entries that a node says it has, which must agree with those that it is known to have."""
@@ -297,8 +317,11 @@ class Monitor:
         term, positions = event.body["term"], _positions(event.body)
         if 2 * (votes := len(self._voters.get((event.node, term), {event.node}))) <= self._size:
             text = f"acted as the leader of term {term} with {votes} of {self._size} votes, including its own."
-            self._report(Rule.ELECTION, event, text)
+            rule = " Only a Vote counts, not a pre-vote or another message of your own." if node.received_own else ""
+            self._report(Rule.ELECTION, event, f"{text}{rule}")
         leadership, end = self._leadership(node, event), positions[-1].at
+        if term >= node.term:
+            leadership.ended = inf
         self._confirm(node, event, positions)
         leadership.own_entries.update(at for at, entry_term in positions if entry_term == term)
         commit = event.body.get("leader_commit", end)
@@ -308,7 +331,9 @@ class Monitor:
             copies = 1 + sum(index >= commit for index in leadership.matched.values())
             reason = f"only {copies} of {self._size} nodes were known to store that entry"
             reason = reason if 2 * copies <= self._size else "no entry from that term was on a majority yet"
-            self._report(Rule.COMMIT, event, f"{announced}, but {reason}. It could be at most {node.max_commit}.")
+            rule = " Only an AppendReply counts as an acknowledgment." if node.received_own else ""
+            text = f"{announced}, but {reason}. It could be at most {node.max_commit}.{rule}"
+            self._report(Rule.COMMIT, event, text)
         elif commit < min(node.min_commit, end):
             self._report(
                 Rule.COMMIT, event, f"{announced}, although it had learned that {node.min_commit} is committed."

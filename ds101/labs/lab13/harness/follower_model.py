@@ -29,7 +29,7 @@ class FollowerModel(NamedTuple):
     ) -> tuple[FollowerModel, bool]:
         """Handle an AppendEntries whose entries have these terms."""
         state, end = self.in_term(term), previous + len(terms)
-        if term < self.term or (0, *self.log)[previous : previous + 1] != (previous_term,):
+        if term < self.term or previous < 0 or (0, *self.log)[previous : previous + 1] != (previous_term,):
             return state, False
         log = self.log if self.log[previous:end] == tuple(terms) else (*self.log[:previous], *terms)
         return state._replace(log=log, committed=max(self.committed, min(commit, end))), True

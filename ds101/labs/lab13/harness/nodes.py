@@ -7,12 +7,11 @@ from typing import Any, NamedTuple
 
 from ds101.labs.lab12.given import ElectionTimeout, HeartbeatDue, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, InstallSnapshot, Request
-from ds101.labs.lab13.harness.peers import Done, Rival, Supporter
+from ds101.labs.lab13.harness.forced_election import with_expiry
+from ds101.labs.lab13.harness.peers import Rival, Supporter
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import configured, measurable, with_settings, with_stub_handlers
-from ds101.model.messages import Message
-from ds101.model.node import Node, on
-from ds101.simulation.simulated_node import SimulatedNode
+from ds101.model.node import Node
 from ds101.trials.trial import Classes, Nodes, Settings
 from ds101.units import Seconds
 
@@ -64,23 +63,6 @@ FASTEST, FAST, SLOW = Timing(0.02, 0.04, 0.005), Timing(0.06, 0.12, 0.02), Timin
 NEVER = (1000.0, 2000.0)
 
 
-class ExpireElectionTimer(Message):
-    """A command that makes a node's election timer fire now if it is set, as if heartbeats had been lost."""
-
-
-def _with_expiry(part: type[Node]) -> type[Node]:
-    """Return a subclass that obeys `ExpireElectionTimer`. Only a leader reveals its store, so each node must lead."""
-
-    @on(ExpireElectionTimer)
-    def expire(self: Any, _: ExpireElectionTimer, client: str) -> None:
-        timers = self._context.timers if isinstance(self._context, SimulatedNode) else ()
-        if any(timer.type == ElectionTimeout.__name__ for timer in timers):
-            self.set_timer(ElectionTimeout(), after=0)
-        self.send(client, Done())
-
-    return type(part.__name__, (part,), {"_expire_election_timer": expire, "__module__": part.__module__})
-
-
 def nodes_of(part: str) -> Callable[[Parts], Nodes]:
     """Return the function that builds a stage's nodes from one of the student's classes."""
 
@@ -92,7 +74,7 @@ def nodes_of(part: str) -> Callable[[Parts], Nodes]:
                 return with_settings(PEERS[role][0], **constants, **PEERS[role][1])
             cls = with_settings(parts[part], **constants | ({"ELECTION_TIMEOUT": NEVER} if role == "passive" else {}))
             cls = with_stub_handlers(cls, EVENTS) if part in ("Follower", "Leader") else cls
-            cls = _with_expiry(cls) if settings.get("inspected") else cls
+            cls = with_expiry(cls) if settings.get("inspected") else cls
             return measurable(cls) if settings.get("measured") else cls
 
         if "roles" not in settings:

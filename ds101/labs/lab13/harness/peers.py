@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from math import inf
+from typing import Any
 
 from ds101.labs.lab12.given import ElectionTimeout, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, Replica, Request
 from ds101.labs.lab13.harness.follower_model import FollowerModel
+from ds101.labs.lab13.harness.stand_in import StandIn, is_own
 from ds101.model.messages import Message
 from ds101.model.node import on
 
@@ -38,7 +40,24 @@ class Done(Message):
     """The reply to a command."""
 
 
-class Rival(Replica):
+class Peer(Replica):
+    """A test peer. It has a single handler, so that a pre-vote that extends `RequestVote` is not taken for one."""
+
+    @on(Message)
+    def receive(self, message: Message, sender: str) -> None:
+        if is_own(message):
+            context: Any = self._context
+            for reply in StandIn(self.id, context.network.machines[sender]).answers(message, sender):
+                self.send(sender, reply)
+        else:
+            self.handle(message, sender)
+
+    def handle(self, message: Message, sender: str) -> None:
+        """Handle one of the lab's messages, or ignore it if this peer has no use for it."""
+        raise NotImplementedError
+
+
+class Rival(Peer):
     """A correct follower that can depose n1 and then send its own entries, both on command.
 
     Before it replies to n1, it often repeats a reply from an earlier term, as the network could.
@@ -52,7 +71,19 @@ class Rival(Replica):
         self.last_vote: Vote | None = None
         self.last_success: AppendReply | None = None
 
-    @on(RequestVote)
+    def handle(self, message: Message, sender: str) -> None:
+        match message:
+            case RequestVote():
+                self.vote(message, sender)
+            case AppendEntries():
+                self.append(message, sender)
+            case Vote():
+                self.count(message, sender)
+            case AppendReply():
+                self._adopt(message.term)
+            case SetReachable() | Campaign() | Replicate():
+                self.obey(message, sender)
+
     def vote(self, request: RequestVote, candidate: str) -> None:
         self._adopt(request.term)
         self.model, granted = self.model.vote(candidate, request.term, request.last_log_index, request.last_log_term)
@@ -65,7 +96,6 @@ class Rival(Replica):
                 self.set_timer(ElectionTimeout(), after=(self.HEARTBEAT_INTERVAL, self.ELECTION_TIMEOUT[0]))
         self.send(candidate, vote)
 
-    @on(AppendEntries)
     def append(self, request: AppendEntries, leader: str) -> None:
         self.cancel_timer(ElectionTimeout())
         if leader == STUDENT and not self.reachable:
@@ -83,7 +113,6 @@ class Rival(Replica):
         self.last_success = reply if success and leader == STUDENT else self.last_success
         self.send(leader, reply)
 
-    @on(Vote)
     def count(self, vote: Vote, voter: str) -> None:
         self._adopt(vote.term)
         if not self.voters or self._is_leader() or vote != Vote(self.model.term, True):
@@ -97,15 +126,10 @@ class Rival(Replica):
             if self.campaign is None:
                 self._send_entries(STUDENT, 0, len(self.entries))
 
-    @on(AppendReply)
-    def hear(self, reply: AppendReply, _: str) -> None:
-        self._adopt(reply.term)
-
     @on(ElectionTimeout)
     def time_out(self, _: ElectionTimeout) -> None:
         self._start_election(None)
 
-    @on(SetReachable, Campaign, Replicate)
     def obey(self, command: SetReachable | Campaign | Replicate, client: str) -> None:
         if isinstance(command, SetReachable):
             self.reachable = command.reachable
@@ -134,7 +158,7 @@ class Rival(Replica):
         self.send(node, AppendEntries(term, committed, previous, (0, *log)[previous], self.entries[previous:][:count]))
 
 
-class Supporter(Replica):
+class Supporter(Peer):
     """A follower that votes for n1 and has the same log. The settings exist for replay lines from earlier releases."""
 
     MATCHING, LAST_INDEX = inf, 0  # How many of its entries match the leader's at first, and how many it has.
@@ -143,22 +167,32 @@ class Supporter(Replica):
 
     def start(self) -> None:
         self.matching, self.refuses = self.MATCHING, self.SILENT
+        self.received = (0, 0)  # The latest term in which it has acknowledged entries, and the highest index in it.
 
-    @on(RequestVote)
+    def handle(self, message: Message, sender: str) -> None:
+        match message:
+            case RequestVote():
+                self.vote(message, sender)
+            case AppendEntries():
+                self.append(message, sender)
+            case InstallSnapshot():
+                self.received = max(self.received, (message.term, message.last_included_index))
+                self.send(sender, AppendReply(message.term, True, message.last_included_index))
+
     def vote(self, request: RequestVote, candidate: str) -> None:
         self.send(candidate, Vote(request.term - self.refuses, True))
         self.send(candidate, Vote(request.term, not self.refuses))
         self.refuses = False
 
-    @on(AppendEntries)
     def append(self, request: AppendEntries, leader: str) -> None:
-        success, end = request.prev_log_index <= self.matching, request.prev_log_index + len(request.entries)
-        self.matching = max(self.matching, end) if success else self.matching
+        previous, end = request.prev_log_index, request.prev_log_index + len(request.entries)
+        if not self.SILENT and request.prev_log_term == request.term and (request.term, previous) > self.received:
+            # It cannot have an entry from this term, such as a no-op entry, before the leader has sent it.
+            self.send(leader, AppendReply(request.term, False, int(min(previous - 1, self.matching))))
+            return
+        if success := previous <= self.matching:
+            self.matching, self.received = max(self.matching, end), max(self.received, (request.term, end))
         if not self.SILENT:
             self.send(leader, AppendReply(request.term, success, end if success else self.LAST_INDEX))
         if self.STALE_REPLIES:
             self.send(leader, AppendReply(request.term - 1, True, end))
-
-    @on(InstallSnapshot)
-    def install(self, snapshot: InstallSnapshot, leader: str) -> None:
-        self.send(leader, AppendReply(snapshot.term, True, snapshot.last_included_index))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ds101.checks.result import CheckResult, inconclusive
 from ds101.labs.lab13.analysis.follower_replies import check_replies
-from ds101.labs.lab13.stages import FOLLOWER
+from ds101.labs.lab13.stages import FOLLOWER, VOTER
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.verdict import Verdict
@@ -35,11 +35,11 @@ def log_consistency(run: Run) -> CheckResult:
     hint="Has the node already voted in this term, perhaps before a crash? When you compare the last entries of two "
     "logs, do you compare the term or the index first?",
     needs=("Follower",),
-    worlds=(FOLLOWER,),
+    worlds=(FOLLOWER, VOTER),
 )
 def vote_granting(run: Run) -> CheckResult:
     """In each term, a follower votes for the first candidate whose log is at least as up to date as its own, and for no
-    other candidate, even across crashes.
+    other candidate, even across crashes. It may ignore candidates while it believes that a leader is alive.
     """
     if check_replies(run, "AppendEntries").verdict is Verdict.BROKEN:
         return inconclusive("The votes cannot be checked while the log is wrong.")

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from ds101.checks.result import CheckResult, broken, first_broken, inconclusive
+from ds101.labs.lab12.analysis.own_messages import own_types
 from ds101.labs.lab13.analysis.progress import check_replication, delayed_arrivals, responsive
-from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Rule
+from ds101.labs.lab13.analysis.protocol_monitor import FROM_LEADER, Leadership, Monitor, Rule
 from ds101.labs.lab13.harness.nodes import Timing
 from ds101.labs.lab13.harness.peers import STUDENT
 from ds101.labs.lab13.scenarios.systems import REPLICATION_INTERVALS
@@ -15,8 +16,13 @@ from ds101.labs.lab13.stages import LEADER, LEADER_TAKEOVER
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.trials.fault_timeline import LINK_EVENTS, NODE_EVENTS, Span
+from ds101.units import Seconds
 
 EPSILON = 1e-6  # In seconds.
+STEP_DOWN_RULE = (
+    "A leader may step down only for a higher term, or if no majority has sent it an AppendReply for a minimum "
+    "election timeout (CheckQuorum). This lab rules out leadership transfer."
+)
 
 
 @property_of(
@@ -64,29 +70,48 @@ def _heartbeat_gaps(run: Run, leadership: Leadership) -> Iterator[CheckResult]:
     timing, ended = Timing.of(run.settings), min(leadership.ended, run.ended_at)
     name = f"n1 won the election for term {leadership.term} at {leadership.began:.3f} s"
 
-    def had_majority(at: float) -> bool:  # A leader that does not hear from a majority may step down.
-        return 2 * (len(responsive(leadership, at - timing.heartbeat, at + timing.heartbeat)) + 1) > len(run.classes)
-
     for node in sorted(run.classes.keys() - {STUDENT}):
         sent = [message.at for message in leadership.sent.get(node, ()) if message.at <= ended]
         for number, (begin, end) in enumerate(pairwise([leadership.began, *sent, ended])):
             limit = timing.min_timeout if number else timing.heartbeat / 2
             if end - begin <= limit or not run.faults.runs(STUDENT, begin, begin + limit):
                 continue
-            if number == 0 or number < len(sent) or had_majority(begin):
-                text = f"{name}, but it sent nothing to {node} from {begin:.3f} s to {end:.3f} s."
-                yield broken(text, evidence=Span(begin - timing.heartbeat, begin + 2 * limit))
-    if ended < leadership.ended or not had_majority(ended):
-        return
+            text = f"{name}, but it sent no AppendEntries to {node} from {begin:.3f} s to {end:.3f} s."
+            evidence = Span(begin - timing.heartbeat, begin + 2 * limit)
+            if number == 0 or number < len(sent):
+                yield broken(text, evidence=evidence)
+            elif not _may_step_down(run, leadership, begin):
+                yield broken(f"{text} {STEP_DOWN_RULE}", evidence=evidence)
     requests = run.sent("RequestVote", term=leadership.term + 1)
-    if any(request.src == STUDENT and request.event.at == ended for request in requests):
-        text = f"{name}. A majority was replying to it, but it started another election at {ended:.3f} s."
-        yield broken(text, evidence=Span(leadership.began - timing.heartbeat, ended))
+    if any(request.src == STUDENT and request.event.at == leadership.ended for request in requests):
+        last = max((messages[-1].at for messages in leadership.sent.values()), default=leadership.began)
+        if run.faults.runs(STUDENT, last, ended) and not _may_step_down(run, leadership, last):
+            text = f"{name}. A majority was replying to it, but it started another election at {ended:.3f} s."
+            yield broken(f"{text} {STEP_DOWN_RULE}", evidence=Span(leadership.began - timing.heartbeat, ended))
+
+
+def _may_step_down(run: Run, leadership: Leadership, last_sent: Seconds) -> bool:
+    """Return whether CheckQuorum could have ended a leadership between its last heartbeat and the next one.
+
+    A leader checks its quorum when a timer fires or a request arrives, and it cannot count the replies that arrive
+    afterward. One that counts heartbeats instead of reading a clock may be up to an interval early.
+    """
+    timing = Timing.of(run.settings)
+    window = timing.min_timeout - timing.heartbeat - EPSILON
+    checks = (
+        event.at
+        for event in run.trace
+        if last_sent <= event.at <= last_sent + timing.heartbeat + EPSILON
+        and event.node == STUDENT
+        and (event.kind == "fire" or (event.kind, event.type) == ("deliver", "Request"))
+    )
+    return any(2 * (len(responsive(leadership, at - window, at - EPSILON)) + 1) <= len(run.classes) for at in checks)
 
 
 def _quiet_periods(run: Run) -> Iterator[CheckResult]:
     """Check each long period without faults, requests, commands to the test peers and rival leaders or candidates."""
-    timing, routine = Timing.of(run.settings), ("Vote", "AppendReply")
+    timing, own = Timing.of(run.settings), own_types(run)
+    routine = {"Vote", "AppendReply", *own}
     times = [0.0, run.ended_at, *delayed_arrivals(run)]
     for event in run.trace:
         is_foreign = event.kind == "deliver" and event.src != STUDENT and event.dst in run.classes
@@ -95,8 +120,17 @@ def _quiet_periods(run: Run) -> Iterator[CheckResult]:
     for begin, end in pairwise(sorted(times)):
         is_long = end - begin >= REPLICATION_INTERVALS * timing.heartbeat
         if is_long and run.faults.undisturbed(begin + timing.heartbeat, end - EPSILON):
-            sends = [event.at for event in run.trace if event.kind == "send" and event.src == STUDENT]
-            if not any(end - 3 * timing.max_timeout <= at <= end for at in sends):
-                text = f"n1 heard from no leader after {begin:.3f} s, but by {end:.3f} s it had stopped sending both"
-                yield broken(f"{text} RequestVote and AppendEntries.", evidence=Span(begin - timing.max_timeout, end))
+            recent = (event for event in run.trace if end - 3 * timing.max_timeout <= event.at <= end)
+            sent = {event.type for event in recent if event.kind == "send" and event.src == STUDENT}
+            if sent.isdisjoint(("RequestVote", *FROM_LEADER)):
+                text = (
+                    f"n1 heard from no leader after {begin:.3f} s, but by {end:.3f} s it had stopped sending both "
+                    "RequestVote and AppendEntries."
+                )
+                if extra := " and ".join(sorted(sent & own)):
+                    text += (
+                        f" It sent {extra}. A pre-vote must lead to an election if the other nodes have the same term "
+                        "and log, and know of no leader."
+                    )
+                yield broken(text, evidence=Span(begin - timing.max_timeout, end))
             yield check_replication(run, begin, end)

@@ -13,6 +13,7 @@ from ds101.labs.lab13.harness.nodes import NO_COMPACTION, Timing
 from ds101.labs.lab13.harness.peers import STUDENT
 from ds101.labs.lab13.scenarios.systems import AUDITOR, REPLICATION_INTERVALS, draw_keys, draw_value
 from ds101.trials import System
+from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP
 from ds101.trials.scales import log_int
 from ds101.trials.system import node_names
@@ -135,6 +136,29 @@ def _scripted(script: _Script, roles: tuple[str, ...], most_entries: int) -> Sys
 def follower(random: Random) -> System:
     """A follower on its own."""
     return _scripted(_Script(random), ("student",), NO_COMPACTION)
+
+
+def leaderless_voter(random: Random) -> System:
+    """A follower that has no excuse for refusing a vote, because it cannot believe that a leader is alive.
+
+    Its messages are more than an election timeout apart, and it restarts after each contact with a leader.
+    """
+    spacing, messages = TIMING.max_timeout + 2, _Script(random).delivered
+    crashes = [
+        step
+        for slot, message in enumerate(messages)
+        if isinstance(message, AppendEntries) or random.random() < 0.4
+        for step in begin_and_end(spacing * slot + 1, spacing * slot + 1 + SPACING, "crash", STUDENT, number=slot)
+    ]
+    calls = [TimedCall(STUDENT, message, SPACING, at=spacing * slot) for slot, message in enumerate(messages)]
+    return System(
+        nodes=node_names(3),
+        unit=2 * SPACING,
+        settings=TIMING.settings(roles=("student", "supporter", "supporter"), scripted=True),
+        crashable=[STUDENT],
+        fixed_workload={"c1": calls},
+        fixed_faults=crashes,
+    )
 
 
 def takeover(random: Random, compacts: bool = False, replies: bool = True) -> System:

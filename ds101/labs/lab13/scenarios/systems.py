@@ -8,7 +8,8 @@ from random import Random
 
 from ds101.history import Call
 from ds101.labs.lab13.given import OLDER, Request
-from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, ExpireElectionTimer, Timing
+from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer
+from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, Timing
 from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.stages.student_nodes import Measure
@@ -213,9 +214,10 @@ def growth_trials(random: Random, _: int) -> Iterator[Trial]:
 
     The first trial is short, because a log that is never compacted makes the second very slow. In it, n3 is down.
     """
-    settings = FAST.settings(20, roles=("student", "passive", "passive"), measured=True)
+    settings = FAST.settings(20, roles=("student", "passive", "passive"), measured=True, inspected=True)
     for total, running in ((2 * FEW_REQUESTS, 2), (MANY_REQUESTS, 3)):
-        calls = [Call(STUDENT, Request("ada", 1, "x"), 0.1, after=1.0)]
+        # Otherwise, a passive node that has just started may refuse to vote for as long as its very long timeout.
+        calls = [Call(STUDENT, ExpireElectionTimer(), 0.1), Call(STUDENT, Request("ada", 1, "x"), 0.1, after=1.0)]
         for number in range(2, total + 2):
             client, key = ("ada", "bob")[number % 2], "xy"[number % 2]
             request = Request(client, number, key, f"{number:05}" if number % 5 else None)
