@@ -143,6 +143,21 @@ forgotten_vote()
 # points. The checks observe only what your nodes do, so you can name your attributes as you like. To inspect a run
 # yourself, `reigns(trace)` lists which node sent heartbeats in which term.
 #
+# ### Extensions of Raft
+#
+# This lab is about the basic election, so it rules out most of the extensions that you may know from Ongaro's thesis or
+# from other implementations. You may use pre-vote and leader stickiness in lab13.
+#
+# | Technique | In this lab |
+# |---|---|
+# | CheckQuorum | Allowed. A leader may step down if no majority has sent it a `HeartbeatReply` for a minimum election timeout. |
+# | Pre-vote | Ruled out. The election timeout itself starts the election, with a `RequestVote`. |
+# | Leader stickiness, which etcd's CheckQuorum includes | Ruled out. A node considers every candidate and adopts its term, even while it hears from a leader. |
+# | Leadership transfer | Ruled out. A leader that hears from a majority keeps leading until it sees a higher term. |
+#
+# Your nodes may send message types of your own, but the test peers ignore them, and they count toward the limit on
+# messages in task 3. Votes and heartbeats must use the given messages, and not a subclass of `RequestVote` or `Vote`.
+#
 # Each class extends the previous one. **When you change a class, rerun the cells below it.**
 
 # %%
@@ -460,7 +475,7 @@ leader_timeline(world.trace)
 # With `SIDE = 3`, the leader keeps its majority. The other two nodes start one election after another, in ever higher
 # terms, and cannot win any of them. When the partition heals, their high term forces the healthy leader to step down,
 # which causes an unnecessary election. The **pre-vote** extension avoids this: a node increments its term only after a
-# majority has indicated that it would vote for that node.
+# majority has indicated that it would vote for that node. This lab's checks rule it out, but you may use it in lab13.
 # </details>
 
 # %% [markdown]

@@ -150,6 +150,25 @@ lost_sale()
 # points. For your own experiments, `ask(world, request)` tries each node in turn until one sends a `Reply`, and returns
 # that node's name.
 #
+# ### Extensions of Raft
+#
+# You need none of these techniques, but you may know them from Ongaro's thesis or from other implementations.
+#
+# | Technique | In this lab |
+# |---|---|
+# | Pre-vote | Allowed, with message types of your own. A node must grant a pre-vote if it has the sender's term and log and knows of no leader. |
+# | Leader stickiness | Allowed. A node may ignore or refuse candidates while it is the leader or believes that one is alive, and for up to an election timeout after it starts. |
+# | CheckQuorum | Allowed. A leader may step down if no majority has sent it an `AppendReply` for a minimum election timeout. |
+# | No-op entries, batching, pipelining and fast backtracking | Allowed. The test followers report only their last index when they reject entries. |
+# | Read index and lease reads | Ruled out. Every read goes through the log. |
+# | Leadership transfer | Ruled out. A leader that hears from a majority keeps leading until it sees a higher term. |
+# | Forwarding or queuing requests at a follower | Ruled out. A node that is not the leader replies `NotLeader`. |
+# | Delayed or batched acknowledgments, and snapshots in chunks | Ruled out. The handler of each `AppendEntries` or `InstallSnapshot` sends its `AppendReply`. |
+#
+# To define a message type, subclass `ds101.Message`. When your node sends such a message to a test peer, a temporary
+# copy of your own class answers it, as a follower that has restarted with your node's storage. Real votes, entries and
+# acknowledgments must still use the given messages. A subclass of `RequestVote` or `Vote` counts as a type of your own.
+#
 # Each class extends the previous one. **When you change a class, rerun the cells below it.**
 
 # %%
@@ -184,7 +203,7 @@ from ds101.labs.lab13 import (
 #   the first conflict on. On success, it reports the index `prev_log_index + len(entries)`, even if its log is longer.
 #   Its term and every entry that it has acknowledged survive a crash.
 # - *Vote granting.* In each term, it votes for the first candidate whose log is at least as up to date as its own, and
-#   for no other, even across crashes.
+#   for no other, even across crashes. The only exception is leader stickiness, which is optional.
 #
 # Two more rules become visible only when your node can lead, so task 2 checks them. An `AppendEntries` that is not
 # stale acts as a heartbeat, even if it fails the consistency check. After a successful check, the follower advances its
@@ -319,8 +338,8 @@ check("lab13", Follower, seed=seed, size=size)
 #
 # That deadline applies only while your node remains the leader and there are no faults or new requests. It restarts
 # whenever the leader makes progress, so you may back up or send one entry at a time. Of lab12's timing rules, this lab
-# checks only that a node without a leader starts elections, and that a follower waits for at least the minimum timeout
-# after a heartbeat.
+# checks only that a node without a leader starts elections, that a follower waits for at least the minimum timeout
+# after a heartbeat, and that a leader keeps its role while a majority replies to it.
 #
 # Your leader does not send a `Reply` until task 3. Put the code that sends entries to one follower in a method of its
 # own, so that task 4 can override it.
@@ -458,7 +477,8 @@ check("lab13", Leader, seed=seed, size=size)
 #
 # A delayed duplicate can be older than its client's latest request. It must not take effect again. The client is no
 # longer waiting for it, so you may send any reply or none. The rules of tasks 1 and 2 still apply to every node. To
-# read each node's copy of the data, the check may make its election timer expire early.
+# read each node's copy of the data, the check may make timers expire early and move the other nodes' clocks forward, as
+# if heartbeats had been lost.
 
 
 # %% nbgrader={"grade": false, "grade_id": "store", "locked": false, "schema_version": 3, "solution": true, "task": false}

@@ -8,6 +8,7 @@ from __future__ import annotations
 from functools import partial
 
 from autograder.mutants import listed
+from autograder.mutants.lab12 import extensions
 
 GRANTING, LOG_COMPARISON, COUNTING = "a voter votes once", "a voter compares logs", "a candidate counts votes"
 ONE_VOTE, RESTRICTION, MONOTONICITY = "one vote a term", "no vote for an older log", "terms only rise"
@@ -295,4 +296,6 @@ CORRECT = [
             "                self.step_down()\n",
         },
     ),
+    mutant("CheckQuorum without a clock: a leader counts replies at each election timeout", extensions.CHECK_QUORUM),
+    mutant("extra messages: a voter announces each new term", extensions.EXTRA_MESSAGES),
 ]

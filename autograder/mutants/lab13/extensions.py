@@ -5,12 +5,7 @@ Each edit adds a subclass after one of the tasks and changes no existing line, s
 
 from __future__ import annotations
 
-
-def after_task(task: str, source: str) -> dict[str, str]:
-    """Return the edit that inserts source code before the cell that checks a task."""
-    cell = f'# %% nbgrader={{"grade": true, "grade_id": "check-{task}"'
-    return {cell: f"from ds101 import Message, Timer\n{source}\n\n{cell}"}
-
+from autograder.mutants.lab12.extensions import after_task
 
 # A node assumes that there is a leader when it starts. The reply to a pre-vote has the voter's own term.
 PRE_VOTE_WITH_CLOCK = after_task(

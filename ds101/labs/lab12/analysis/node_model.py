@@ -67,7 +67,7 @@ class NodeModel:
         self.min_term, self.min_term_reason = self.sent_term, f"sent a message for term {self.sent_term}"
         self.election_term = self.leader_term = self.counted_term = 0  # The latest ones since the node started.
         self.running, self.timeout_rule = True, Rule.TIMES_OUT
-        self.handler_at, self.timer = at, ""  # The type of the timer whose handler is running, if any.
+        self.handler_at, self.trigger = at, ""  # The timer or the student's own message that is being handled, if any.
         # The messages that the node must send, by type and receiver, with the start and length of the time allowed.
         self.owed: dict[tuple[str, str], tuple[Seconds, Seconds, Rule, str]] = {}
         self.replied_at: dict[str, Seconds] = {}
@@ -82,6 +82,8 @@ class NodeModel:
 
     def _report(self, rule: Rule, problem: str, since: Seconds | None = None, until: Seconds = 0.0) -> None:
         span = None if since is None else Span(since - self.shortest, until)
+        if self.sent_at_timeout and rule in (Rule.TIMES_OUT, Rule.TIMES_OUT_AFTER_LEADING, Rule.LEADS_PROMPTLY):
+            problem += f" When its election timer fired, it sent {self.sent_at_timeout}. {NO_PRE_VOTE}"
         self.violations.setdefault(rule, broken(problem, evidence=span))
 
     def _owe(self, kind: str, receivers: list[str], at: Seconds, rule: Rule, problem: str) -> None:
@@ -95,8 +97,6 @@ class NodeModel:
                 f"{self.name} had no reason to reset its election timer after {self.may_reset_at:.2f} s, but it had "
                 f"not started an election by {deadline:.2f} s."
             )
-            if self.sent_at_timeout:
-                problem += f" It sent {self.sent_at_timeout} instead. {NO_PRE_VOTE}"
             self._report(self.timeout_rule, problem, self.may_reset_at - self.longest, deadline)
 
     def advance(self, event: Event, highest_term: int) -> None:
@@ -107,7 +107,7 @@ class NodeModel:
             if at > since + allowed and rule not in self.violations:
                 self._report(rule, f"{self.name} {problem.format(receiver)}", since, since + allowed)
         if kind in ("deliver", "fire"):
-            self.handler_at, self.timer = at, event.type if kind == "fire" else ""
+            self.handler_at, self.trigger = at, event.type if kind == "fire" else ""
         if kind == "send":
             self._send(event, event.body["term"])
         elif kind == "deliver":
@@ -119,16 +119,18 @@ class NodeModel:
         elif kind in ("crash", "pause", "resume"):
             self.running, self.may_reset_at, self.owed = kind == "resume", at, {}
             if kind == "crash" and event.cause:  # The interrupted handler may have stored a vote that it never sent.
-                self.max_term = self.spent_term = self.max_term + bool(self.timer)
+                self.max_term = self.spent_term = self.max_term + bool(self.trigger)
 
-    def note_own_message(self, event: Event, highest_term: int) -> None:
-        """Process a message of a type that the student defined. It fulfills no duty, but it may carry a term."""
-        if event.kind == "send" and self.timer == "ElectionTimeout":
-            self.sent_at_timeout = event.type
-        elif event.kind == "deliver":
-            self.handler_at, self.timer = event.at, ""
-            if (term := min(highest_number(event.body), highest_term)) > self.max_term:
-                self.max_term, self.may_reset_at, self.owed = term, event.at, {}
+    def send_own(self, message_type: str) -> None:
+        """Process the sending of a message whose type the student defined, which fulfills none of the node's duties."""
+        if self.trigger == "ElectionTimeout" and self.reset_at < self.handler_at:
+            self.sent_at_timeout = message_type
+
+    def receive_own(self, event: Event, highest_term: int) -> None:
+        """Process the arrival of a message whose type the student defined. It may tell the node of a higher term."""
+        self.handler_at, self.trigger = event.at, event.type
+        if (term := min(highest_number(event.body), highest_term)) > self.max_term:
+            self.max_term, self.may_reset_at, self.owed = term, event.at, {}
 
     def _enter(self, term: int, event: Event) -> None:
         if term > self.min_term:

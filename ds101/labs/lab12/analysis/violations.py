@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from ds101.checks.result import CheckResult, holds, inconclusive
-from ds101.event import RECONSTRUCTED
+from ds101.event import RECONSTRUCTED, Event
 from ds101.labs.lab12.analysis.node_model import NodeModel, Rule
 from ds101.labs.lab12.analysis.own_messages import own_types
 from ds101.labs.lab12.harness.directed_peers import PEER_ATTRIBUTES
 from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
+from ds101.labs.stages.extra_messages import IGNORED
 from ds101.trace import Trace
 from ds101.trials import Run
 
@@ -50,11 +51,20 @@ def _run_models(run: Run) -> tuple[dict[Rule, CheckResult], set[str]]:
             model.advance(event, highest_term)
         elif event.kind in NODE_KINDS:
             model.advance(event, highest_term)
-        elif event.type in own:
-            model.note_own_message(event, highest_term)
+        elif event.kind == "deliver" and event.type in own:
+            model.receive_own(event, highest_term)
+        elif (message_type := _attempted_type(event)) in own:
+            model.send_own(message_type)
     for model in models.values():
         model.check_election_deadline(run.ended_at)
     return violations, sent_types
+
+
+def _attempted_type(event: Event) -> str:
+    """Return the type of the message that a node sent, even if a test peer ignored it, or else an empty string."""
+    if event.kind == "log" and event.detail.startswith(IGNORED):
+        return event.detail.removeprefix(IGNORED).partition(" ")[0]
+    return event.type if event.kind == "send" else ""
 
 
 def protocol_events(trace: Trace) -> Trace:
