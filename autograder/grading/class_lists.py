@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -14,7 +15,7 @@ from autograder.grading.archive_names import BLACKBOARD, CANVAS
 from autograder.grading.course import CourseError
 from autograder.grading.dates import parse_datetime
 from autograder.grading.names import UNSAFE_IN_ID, display_name
-from autograder.grading.spreadsheet import Table, read_table, reject_misspelled_columns
+from autograder.grading.spreadsheet import Table, column_key, read_table, reject_misspelled_columns
 
 OWN_COLUMNS = ("id", "last_name", "first_name", "email", "lms_user_id")
 COLUMNS = (
@@ -32,9 +33,10 @@ ALIASES = {
     "student_name": "full_name", "roster_identifier": "identifier",
     **{
         f"{site}{suffix}": "github_username"
-        for suffix in ("_username", "_user_name", "_login", "_handle", "_user", "_account", "", "_name", "_id")
+        for suffix in ("_username", "_user_name", "_login", "_handle", "_user", "_account", "", "_name")
         for site in ("github", "git_hub")
     },
+    "git_hub_id": "github_username",  # In Classroom's roster, github_id is a number.
 }  # fmt: skip
 GITHUB_USERNAME = re.compile(r"(?:@|(?:https?://)?(?:www\.)?github\.com/)?([a-z0-9][a-z0-9_-]{0,38})/?")
 
@@ -122,7 +124,7 @@ def read_class_list(path: Path) -> ClassList:
             line, cells.get(id_column, ""), display_name(first_name), display_name(last_name), cells["email"],
             _whole_number(cells["id" if is_canvas else "lms_user_id"]), cells["sis_login_id"] or cells["username"],
             cells["id" if is_blackboard else "sis_user_id"], cells["group"],
-            github=_github_username(cells["github_username"], where),
+            github=_github_username(cells["github_username"], where, warnings),
         )  # fmt: skip
         if is_worksheet:
             person = _with_worksheet_columns(person, cells, where)
@@ -137,7 +139,7 @@ def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> Clas
     people: dict[Person, None] = {}
     for line, cells in table.rows:
         where, identifier = f"{file}, line {line}", _whole_number(cells["identifier"])
-        github = _github_username(cells["github_username"], where)
+        github = _github_username(cells["github_username"], where, warnings)
         if not identifier:
             warnings.append(f"{where}: skipped {github or 'a row'}, because it is not linked to a roster identifier.")
             continue
@@ -155,22 +157,23 @@ def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> Clas
     return ClassList(list(people), [], warnings, "group" in table.columns)
 
 
-def _github_username(text: str, where: str) -> str:
+def _github_username(text: str, where: str, warnings: list[str]) -> str:
     """Return a username in lowercase. Students who are asked for it often give a mention or their profile's address."""
     match = GITHUB_USERNAME.fullmatch(text.casefold())
-    if match is None and text.casefold() not in ("", "-", "n/a"):
-        raise CourseError(f"{where}: {text!r} is not a GitHub username. Correct it, or leave the cell empty.")
+    if match is None and text:
+        warnings.append(f"{where}: ignored {text!r}, which is not a GitHub username.")
     return match[1] if match else ""
 
 
 def _grade_columns(table: Table, is_canvas: bool) -> list[GradeColumn]:
     """Find titles such as "Lab 1 (502)" for Canvas and "Lab 1 [Total Pts: 100 Score] |77" for Blackboard."""
-    possible = next((cells for cells in table.records.values() if "points possible" in map(str.casefold, cells)), [])
+    possible = next((cells for cells in table.records.values() if "points_possible" in map(column_key, cells)), [])
     columns = []
     for title, maximum in zip_longest(table.titles, possible, fillvalue=""):
-        if is_canvas and (match := re.fullmatch(r"(.*) \(\d+\)", title)):
-            columns.append(GradeColumn(CANVAS, title, match[1], maximum))
-        elif match := re.fullmatch(r"(.*) \[Total Pts: ([\d.,]+) Score\] \|\d+", title):
+        plain = unicodedata.normalize("NFKC", title)
+        if is_canvas and (match := re.fullmatch(r"(.*) \(\d+\)", plain)):
+            columns.append(GradeColumn(CANVAS, title, match[1], unicodedata.normalize("NFKC", maximum)))
+        elif match := re.fullmatch(r"(.*) \[Total Pts: ([\d.,]+) Score\] \|\d+", plain, re.IGNORECASE):
             columns.append(GradeColumn(BLACKBOARD, title, match[1], match[2]))
     return columns
 
@@ -260,7 +263,7 @@ def _reject_duplicates(file: str, people: list[Person]) -> None:
                 f"{file}, lines {first.line} and {person.line}: {person.id or person.name or person.email} is in both "
                 f'"{first.group}" and "{person.group}". Correct or remove one of the rows.'
             )
-    for column in ("id", "lms_user_id", "participant", "github"):
+    for column in ("id", "lms_user_id", "participant"):
         lines: dict[str, int] = {}
         for person in people:
             value = getattr(person, column)

@@ -60,7 +60,10 @@ def student_folders(paths: Iterable[str], labs: Sequence[str], is_known: Callabl
 
 def is_single_folder(name: str, paths: Collection[str], labs: Sequence[str], is_known: Callable[[str], bool]) -> bool:
     """Return whether an archive is itself one student's folder, so that only its own name can identify the student."""
-    return "" in bundle_roots(paths, labs) or (is_known(name) and _is_one_submission(paths, labs, is_known))
+    is_repository = bool(named_labs(name, labs)) and not is_generic(name, labs) and sum(map(is_notebook, paths)) == 1
+    return "" in bundle_roots(paths, labs) or (
+        (is_known(name) or is_repository) and _is_one_submission(paths, labs, is_known)
+    )
 
 
 def read_folders(

@@ -201,7 +201,8 @@ class _Matcher:
 
     def _by_repository(self, upload: Upload) -> RepositoryOwners:
         """Read a folder's name as that of a repository, unless it is the name of a student or a group."""
-        if upload.system != FOLDER or self.index.by_name(upload.name) or self._is_group_name(upload):
+        may_be_repository = upload.system == FOLDER and "-" in upload.name
+        if not may_be_repository or self.index.by_name(upload.name) or self._is_group_name(upload):
             return RepositoryOwners(frozenset(), frozenset())
         return self.index.by_repository(upload.name, upload.lab, self.assignments[upload.lab])
 

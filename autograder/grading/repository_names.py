@@ -19,7 +19,8 @@ COPY_NUMBER = re.compile(r" ?\(\d+\)$")  # A browser appends it to a second down
 ASSIGNMENT_END = re.compile(r"(?:\d|\b(?:assignment|classroom|exercise|homework|hw|lab|project))$")
 GENERIC_WORDS = re.compile(
     r"(?:answer|archive|assignment|code|copy|download|ds101|file|final|folder|homework|hw|lab|main|master|my|new"
-    r"|notebook|project|repository|repo|solution|src|submission|submitted|untitled|upload|work)s?\d*"
+    r"|notebook|project|repository|repo|solution|src|submission|submitted|untitled|upload|work)"
+    r"(?:s(?!olution|rc|ubmi))?\d*"
 )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from pathlib import Path
 
-from sqlalchemy import delete, select
+from sqlalchemy import delete
 
 from autograder.grading.archive_names import CANVAS
 from autograder.grading.class_lists import ClassList, Person, read_class_list
@@ -238,12 +238,21 @@ def _resolve_identifiers(directory: Directory, file: str, people: list[Person], 
 
 
 def _save_accounts(directory: Directory, student_ids: dict[Person, str], outcome: Outcome) -> None:
-    accounts = {person.github: student_id for person, student_id in student_ids.items() if person.github and student_id}
-    for account in directory.session.scalars(select(GitHubAccount)).all():
-        if accounts.get(account.username, account.student) != account.student:
-            outcome.append(
-                f"The GitHub username {account.username} moved from {account.student} to {accounts[account.username]}."
+    holders: dict[str, set[str]] = defaultdict(set)
+    for person, student_id in student_ids.items():
+        if person.github and student_id:
+            holders[person.github].add(student_id)
+    accounts = {}
+    for username, students in holders.items():
+        earlier = directory.session.get(GitHubAccount, username)
+        if len(students) > 1:
+            outcome.problem(
+                f"Ignored the GitHub username {username}, because {' and '.join(sorted(students))} have it."
             )
+            continue
+        (accounts[username],) = students
+        if earlier and earlier.student not in students:
+            outcome.append(f"The GitHub username {username} moved from {earlier.student} to {accounts[username]}.")
     directory.session.execute(delete(GitHubAccount).where(GitHubAccount.student.in_(accounts.values())))
     for username, student_id in accounts.items():
         directory.session.merge(GitHubAccount(username, student_id))

@@ -39,7 +39,7 @@ def scale_grades(
         points = max((float(grade.maximum or 0) for grade in by_student.values()), default=0)
         if not points:
             continue
-        in_lms = _lms_maximum(directory, lab, system)
+        in_lms = _lms_maximum(directory, lab, system, outcome)
         target = out_of or (in_lms if scale else points)
         if not target:
             raise CourseError(
@@ -67,12 +67,15 @@ def parse_points(text: str) -> float | None:
     return float(f"{re.sub('[^0-9]', '', match[1])}.{match[2] or 0}") if match else None
 
 
-def _lms_maximum(directory: Directory, lab: str, system: str) -> float | None:
+def _lms_maximum(directory: Directory, lab: str, system: str, outcome: Outcome) -> float | None:
     if system == MOODLE:
-        texts = [row.maximum for row in directory.participants().values() if row.lab == lab]
+        values = [row.maximum for row in directory.participants().values() if row.lab == lab]
     else:
-        texts = [row.points] if (row := directory.session.get(LmsMaximum, (lab, system))) else []
-    return max((points for text in texts if (points := parse_points(text)) is not None), default=None)
+        values = [row.points] if (row := directory.session.get(LmsMaximum, (lab, system))) else []
+    maximums = {text: parse_points(text) for text in values if text}
+    for text in (text for text, points in maximums.items() if points is None):
+        outcome.append(f"The maximum grade of {lab} in {system} is {text!r}, which cannot be read. Check it yourself.")
+    return max((points for points in maximums.values() if points is not None), default=None)
 
 
 def _scaled(grade: LabGrade, factor: float) -> LabGrade:

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from autograder.grading.archives import collect
-from autograder.grading.course import Course, CourseError
+from autograder.grading.course import Course
 from autograder.grading.repository_files import lab_files
 from autograder.grading.repository_names import assignments_in, readings
 
@@ -70,6 +70,14 @@ def test_repositories_are_collected_in_every_form(course: Course, tmp_path: Path
         assert sorted(path.name for path in files) == ["helper.py", NOTEBOOK]
 
 
+@pytest.mark.parametrize("path", [NOTEBOOK, f"notebooks/{NOTEBOOK}"])
+def test_a_repository_without_the_bundle_keeps_its_name(course: Course, tmp_path: Path, path: str) -> None:
+    collect(course, LAB, write(tmp_path / "lab01-owl", {path: work(1), "README.md": b""}))
+    collect_files(course, {f"lab01-elk-main/{path}": 2})
+    enroll(course, "id,github\nida,owl\ntom,elk\n")
+    assert placed(course) == {"ida": 1, "tom": 2}
+
+
 def test_work_in_a_copy_outside_the_labs_folder_is_graded(course: Course) -> None:
     enroll(course, CLASS)
     untouched = (course.folder("release") / LAB / NOTEBOOK).read_bytes()
@@ -103,11 +111,12 @@ def test_a_roster_is_enough_as_a_class_list_and_may_have_teams(course: Course) -
 
 
 @pytest.mark.parametrize(
-    ("rows", "message"), [("ida,a b", "line 2: 'a b' is not a GitHub username"), ("ida,a\ntom,A", "lines 2 and 3")]
+    ("rows", "message"), [("ida,a b", "line 2: ignored 'a b'"), ("ida,a\ntom,A", "because ida and tom have it")]
 )
 def test_an_invalid_username_is_reported(course: Course, rows: str, message: str) -> None:
-    with pytest.raises(CourseError, match=message):
-        enroll(course, f"id,github\n{rows}\n")
+    assert message in "".join(enroll(course, f"id,github\n{rows}\n"))
+    collect_files(course, repository("lab01-a", 1))
+    assert placed(course) == {"lab01-a": 1}
 
 
 @pytest.mark.parametrize("name", ["lab01-mary-ann", "lab01-cs2-ann", "mary-ann", "lab01-ann-1", "lab01-ida-main"])

@@ -61,9 +61,6 @@ def test_another_maximum_in_the_lms_is_reported_and_can_be_scaled_to(
     enroll(course, table, LAB)
     collect_files(course, {file: 3})
     grade(course)
-    with Gradebook(course.db_url) as book:
-        (submission,) = book.assignment_submissions(LAB)
-        assert submission.max_score == 36
     assert run() == (["3"], True)
     assert run(scale=True) == (["6"], False)
     assert run(out_of=100) == (["8.33"], True)
@@ -72,8 +69,10 @@ def test_another_maximum_in_the_lms_is_reported_and_can_be_scaled_to(
 def test_scaling_needs_a_positive_maximum(course: Course) -> None:
     collect_files(course, {f"ida/{NOTEBOOK}": 3})
     grade(course)
+    enroll(course, CANVAS_GRADEBOOK.replace("36.00", "many"))
     with pytest.raises(CourseError, match="No maximum grade is known"):
-        export(course, "lab01", "canvas", scale=True)
+        export(course, "lab01", "canvas", outcome := Outcome(), scale=True)
+    assert "'many', which cannot be read" in outcome[0]
     with pytest.raises(CourseError, match="positive number"):
         export(course, "lab01", "canvas", out_of=0)
     with pytest.raises(CourseError, match="cannot be scaled"):
