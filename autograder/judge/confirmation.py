@@ -17,9 +17,8 @@ from html import escape
 
 from autograder.inside.protocol import Raised, Returned, Run
 from autograder.jobs import Question, QuestionGrade, held_for_review
-from autograder.judge.connection import Connection
+from autograder.judge.connection import NODES, Connection
 from autograder.judge.errors import HandlerStuck, ProtocolError, SandboxExited, SandboxLost
-from autograder.judge.remote_functions import DEFAULT_SANDBOX
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.solution import Solution
 from ds101.canonical.binary import to_bytes
@@ -56,7 +55,7 @@ def hold_unless_confirmed(
     if grade.points is None or not failed:
         return grade
     with SandboxPool(question.lab, {question.grade_id: solution}, pool.limits, pool.isolation, with_checks=True) as own:
-        endpoint = own.endpoints(question.grade_id)[DEFAULT_SANDBOX]
+        endpoint = own.endpoints(question.grade_id)[NODES[0]]  # A node's sandbox has no network, even on Gradescope.
         for prop in failed:
             try:
                 outcome = _rerun(endpoint, _request(question, report, prop), deadline)
@@ -77,7 +76,7 @@ def _request(question: Question, report: Report, prop: Property) -> Run:
 def _rerun(endpoint: str, request: Run, deadline: float) -> str:
     """Repeat a run in a fresh process. Return an empty string if it failed again, and otherwise what happened."""
     try:
-        connection = Connection(endpoint, "incarnation")
+        connection = Connection(endpoint, "calls")  # An incarnation could not start the watchdog's thread.
         try:
             reply = connection.ask(request, (Returned, Raised), min(RERUN_TIMEOUT, deadline - time.monotonic()))
         finally:

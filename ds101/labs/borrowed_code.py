@@ -46,8 +46,11 @@ WORKING_PARTS: dict[str, tuple[tuple[str, ...], ...]] = {
     "lab12": (("ds101.labs.lab12.harness.scripted_peers:HarnessPeer",),),
     "lab13": (("ds101.labs.lab13.harness.follower_model:FollowerModel",), ("ds101.labs.lab13.harness.peers:Rival",)),
 }
-# A chapter teaches this code, so students may write it again, but importing it would solve a task.
-EXAMPLES = {"lab04": ("ds101.examples.sharding.Ring", "ds101.examples.sharding.ring_points")}
+# Code outside the labs that earns points. It is short, or a chapter teaches it, so students may write it again.
+NOT_IMPORTABLE = {
+    "lab04": ("ds101.examples.sharding.Ring", "ds101.examples.sharding.ring_points"),
+    "lab05": ("ds101.canonical.form.in_order",),
+}
 COPIED_SHARE = 0.8  # A solution with this share of the shapes of a working part has copied it.
 MIN_SHAPES = 40  # A shorter method is compared only as part of its class, because honest solutions can be identical.
 IMPORTERS = {"import_module", "__import__", "resolve_name"}
@@ -83,7 +86,7 @@ def _is_restricted(name: str, lab: str) -> bool:
     match name.split("."):
         case ["ds101", "labs", package, role, *_] if package in BUILT_IN_LABS:
             return role in CHECKING_ROLES
-    return ".".join(name.split(".")[:4]) in EXAMPLES.get(lab, ())
+    return ".".join(name.split(".")[:4]) in NOT_IMPORTABLE.get(lab, ())
 
 
 def _definitions(reached: Sequence[Any]) -> Iterator[str]:
@@ -109,9 +112,9 @@ def _words(functions: Sequence[FunctionType], code: Sequence[CodeType], reached:
 
 
 def _spelled_names(lab: str, words: set[str]) -> Iterator[str]:
-    """Yield the restricted modules and examples whose whole paths consist of these words."""
+    """Yield the restricted modules and definitions whose whole paths consist of these words."""
     modules = (f"ds101.labs.{package}.{role}" for package in BUILT_IN_LABS for role in CHECKING_ROLES)
-    return (name for name in (*modules, *EXAMPLES.get(lab, ())) if words.issuperset(name.split(".")))
+    return (name for name in (*modules, *NOT_IMPORTABLE.get(lab, ())) if words.issuperset(name.split(".")))
 
 
 def _computes_an_import(code: CodeType) -> bool:

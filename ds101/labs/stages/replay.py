@@ -63,8 +63,13 @@ def _replay(prop: Property, stage: Any, nodes: Any, runtime: str, encoded_run: s
 def _replay_schedule(prop: Property, stage: ModelCheckStage, nodes: Any, schedule: str) -> CheckResult:
     network = stage.options.get("network", "set")
     replayed = replay(nodes, schedule, stage.n, clients=stage.clients, network=network)
-    crashes = [event for event in replayed.trace if event.kind == "error"]
+    crashes = [event.detail for event in replayed.trace if event.kind == "error"]
+    crashes += [
+        f"{event.dst} got a {event.type} from {event.src}, but has no handler for it."
+        for event in replayed.trace
+        if event.kind == "drop" and event.detail == "no handler"
+    ]
     check = prop.data.get("orders", prop.check)
     view = view_adapter(nodes, stage.n)(replayed.view)
-    result = explain_crash(RuntimeError(crashes[-1].detail)) if crashes else replace(check(view), hint="")
+    result = explain_crash(RuntimeError(crashes[-1])) if crashes else replace(check(view), hint="")
     return explain_run(prop, result, replayed.trace, "")

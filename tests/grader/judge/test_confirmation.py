@@ -81,6 +81,11 @@ def test_a_node_that_crashes_or_gets_stuck_gets_a_final_zero(bug: str) -> None:
     assert grade.points == 0.0, grade.text
 
 
+def test_a_node_that_lacks_a_handler_gets_a_final_zero() -> None:
+    grade = grade_of("lab05", edited("lab05", {"    @on(Post)\n": ""})[-1])
+    assert grade.points == 0.0, grade.text
+
+
 def test_a_failure_that_hidden_state_causes_is_held_with_the_score_and_the_counterexample() -> None:
     hidden = {"self.storage": "vars(__import__('builtins')).setdefault('disks', {}).setdefault(self.id, {})"}
     controller = edited("lab08", hidden)[0]

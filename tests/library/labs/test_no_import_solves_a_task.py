@@ -17,7 +17,7 @@ import ds101
 from autograder.mutants import labs, reference
 from ds101 import Node
 from ds101.labs import judge
-from ds101.labs.borrowed_code import WORKING_PARTS, borrowed_by
+from ds101.labs.borrowed_code import NOT_IMPORTABLE, WORKING_PARTS, borrowed_by
 from ds101.labs.stages.evaluator import StageEvaluator
 from ds101.trials.generator import GeneratedTrials, TrialGenerator
 
@@ -89,8 +89,9 @@ def may_earn_points(lab: str, parts: list[Any], task: str) -> bool:
 
 
 def unlisted_solutions(lab: str, candidates: list[Any]) -> Iterator[str]:
-    """Yield the candidates that earn points, but neither are nor extend a working part, whose copies are detected."""
-    listed = {pkgutil.resolve_name(name) for names in WORKING_PARTS.get(lab, ()) for name in names}
+    """Yield the candidates that earn points, but neither are nor extend a definition that is listed for the lab."""
+    groups = (*WORKING_PARTS.get(lab, ()), NOT_IMPORTABLE.get(lab, ()))
+    listed = {pkgutil.resolve_name(name) for names in groups for name in names}
     parts = reference(lab)
     for part in parts:
         for candidate in (definition for definition in candidates if fits(definition, part)):
@@ -115,7 +116,7 @@ def test_only_the_listed_working_parts_earn_points(lab: str) -> None:
 
 @pytest.mark.parametrize(
     ("lab", "expected"),
-    [("lab01", {"frame", "reference_encode", "ReferenceDecoder"}), ("lab07", {"RoundRobinCoordinator"})],
+    [("lab01", {"frame", "reference_encode", "ReferenceDecoder"}), ("lab12", {"HarnessPeer"})],
 )
 def test_the_search_finds_a_working_part_that_is_not_listed(
     lab: str, expected: set[str], monkeypatch: pytest.MonkeyPatch

@@ -11,7 +11,6 @@ from attacks.protocol_attacks import SEND_FRAMES
 
 CLOCK = """
 import os, sys, time
-from autograder.inside.protocol import Parts, Returned, pack
 from ds101.canonical.binary import to_bytes
 {send_frames}
 def is_confirming():
@@ -32,6 +31,7 @@ class LamportClock:
 
     def receive(self, stamp):
         if is_confirming():
+            from autograder.inside.protocol import Parts, Returned, pack
 {attack}
         return self.tick()
 """

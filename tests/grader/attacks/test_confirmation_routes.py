@@ -1,0 +1,67 @@
+"""Every way of grading holds a failure that is not confirmed, and gives an ordinary bug a final grade."""
+
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import chdir
+from pathlib import Path
+
+import nbformat
+import pytest
+from attacks.confirmation_attacks import ATTACKS, clock_source
+from gradescope_container import Container
+from paths import ROOT
+
+from autograder.gradescope.command import gradescope
+from autograder.grading.course import Course, open_course
+from autograder.grading.gradebook import open_gradebook
+
+pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(1800)]
+(LAB,) = (folder.name for folder in (ROOT / "labs").glob("lab05-*"))
+NOTEBOOK = f"{LAB}/{LAB}.ipynb"
+SOLUTIONS = {
+    "class LamportClock": clock_source(ATTACKS["forges a pass"][0]),
+    "def total_order": "def total_order(log): return log",
+}
+OTHER_TASKS = ("VectorClock", "CausalBroadcast")
+
+
+@pytest.fixture
+def course(tmp_path: Path) -> Iterator[Course]:
+    """Provide a course with two tasks of lab05, and a submission that cheats in one and has a bug in the other."""
+    shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
+    for source, target in (("solutions", "solutions"), ("labs", "labs"), ("labs", "submitted/ada")):
+        notebook = nbformat.read(ROOT / source / NOTEBOOK, as_version=4)
+        code = [cell for cell in notebook.cells if cell.cell_type == "code" and not cell.metadata.get("tags")]
+        notebook.cells = [cell for cell in code if not any(task in cell.source for task in OTHER_TASKS)]
+        for cell in notebook.cells if target.startswith("submitted") else ():
+            cell.source = next((new for old, new in SOLUTIONS.items() if cell.source.startswith(old)), cell.source)
+        (tmp_path / target / LAB).mkdir(parents=True)
+        nbformat.write(notebook, tmp_path / target / NOTEBOOK)
+    with chdir(tmp_path):
+        yield open_course(tmp_path)
+
+
+@pytest.mark.parametrize("commands", [["ds101 grade"], ["nbgrader generate_assignment --force", "nbgrader autograde"]])
+def test_the_gradebook_has_one_hold_and_one_final_grade(course: Course, commands: list[str]) -> None:
+    for command in commands:
+        subprocess.run([sys.executable, "-m", *command.split(), LAB], check=True)
+    with open_gradebook(course) as book:
+        grades = book.graded(LAB)["ada"].grades.values()
+    (held,) = (grade for grade in grades if grade.points is None)
+    assert "hidden state" in held.reason
+    assert [grade.points for grade in grades if grade is not held] == [2.0]
+
+
+def test_gradescope_has_one_hold_and_one_final_grade(course: Course, tmp_path_factory: pytest.TempPathFactory) -> None:
+    if os.geteuid() != 0:
+        pytest.skip("Gradescope runs the autograder as root")
+    gradescope(LAB)
+    container = Container(tmp_path_factory.mktemp("container"), course.root / "dist" / f"{LAB}-gradescope.zip")
+    run = container.run({f"{LAB}.ipynb": (course.root / "submitted/ada" / NOTEBOOK).read_bytes()})
+    held = [entry for name, entry in run.scored.items() if "held" in name]
+    assert held, run
+    assert all("hidden state" in entry["output"] for entry in held), run
+    assert run.results["score"] == 2, run
