@@ -77,11 +77,13 @@ def marker_problems(notebook: NotebookNode, markers: Sequence[Markers]) -> Itera
 
 def _problems(cell: NotebookNode, markers: Sequence[Markers]) -> Iterator[str]:
     opened: list[Markers] = []
+    is_removed = not any(split_cell(cell, markers)[""]) and cell.metadata.get("nbgrader", {}).get("solution")
     for line in map(str.strip, cell.source.split("\n")):
         if begun := next((pair for pair in markers if pair.begin in line), None):
             if any(pair.role == begun.role for pair in opened):
                 yield f"{line!r} appears twice without {begun.end} in between."
-            if begun.is_role_required and not cell.metadata.get("nbgrader", {}).get(begun.role):
+            has_role = cell.metadata.get("nbgrader", {}).get(begun.role)
+            if begun.is_role_required and not (has_role or opened or is_removed):  # A solution may contain a scheme.
                 yield f"{line!r} is allowed only in {CELL_KINDS[begun.role]}. Change the cell's type in nbgrader."
             opened.append(begun)
         elif ended := next((pair for pair in markers if pair.end in line), None):

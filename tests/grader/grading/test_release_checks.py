@@ -94,6 +94,12 @@ def test_ordinary_text_is_not_a_marker(line):
     assert list(marker_problems(v4.new_notebook(cells=[cell("test", line, grade=True)]), MARKERS)) == []
 
 
+def test_a_model_answer_may_contain_its_mark_scheme():
+    texts = (TASK, f"Answer:\n### BEGIN SOLUTION\n{TASK}\n### END SOLUTION")
+    cells = [cell("why", text, new=v4.new_markdown_cell, solution=True, grade=True) for text in texts]
+    assert list(marker_problems(v4.new_notebook(cells=cells), MARKERS)) == []
+
+
 def test_a_hidden_line_is_never_visible_in_a_cell_whose_markers_are_accepted():
     random = Random(1)
     for _ in range(500):
