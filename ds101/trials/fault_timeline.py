@@ -22,10 +22,11 @@ from typing import Any
 
 from ds101.trace import Event, Trace
 from ds101.units import Seconds
-from ds101.world.faults import Link, Partition, StaleLink, bounds
+from ds101.world.faults import Held, Link, Partition, StaleLink, bounds
 
 NODE_EVENTS = {"crash": True, "pause": True, "restart": False, "resume": False}  # True if the node is down afterward.
 LINK_EVENTS = ("partition", "link", "heal")
+LinkFault = Partition | Link | Held
 CALL_ENDED = "the call has ended"  # The detail of a drop event for a reply that no client is waiting for.
 
 
@@ -57,7 +58,7 @@ class FaultTimeline:
         self.nodes, self.margin = tuple(event.node for event in trace if event.kind == "start"), margin
         self.last_change: Seconds = 0.0  # The last time that a fault began or ended.
         self._down: dict[str, list[Span]] = {}
-        self._links: list[tuple[str, Partition | Link, Span]] = []
+        self._links: list[tuple[str, LinkFault, Span]] = []
         self._lost: list[Span] = []
         for event in trace:
             if event.kind in NODE_EVENTS:
@@ -96,7 +97,10 @@ class FaultTimeline:
         return not self._any_overlaps(self._down.get(node, ()), begin, end)
 
     def connected(self, a: str, b: str, begin: Seconds, end: Seconds) -> bool:
-        """Return whether two nodes were running, with a lossless link in both directions, throughout the interval."""
+        """Return whether two nodes were running, with a lossless link in both directions, throughout the interval.
+
+        A link whose messages are held back does not count as connected.
+        """
         lossy = (span for _, fault, span in self._links if can_lose(fault, a, b) or can_lose(fault, b, a))
         return self.runs(a, begin, end) and self.runs(b, begin, end) and not self._any_overlaps(lossy, begin, end)
 
@@ -125,25 +129,27 @@ class FaultTimeline:
         return any(span.overlaps(begin - self.margin, end + self.margin) for span in spans)
 
 
-def fault_of(event: Event) -> Partition | Link:
+def fault_of(event: Event) -> LinkFault:
     """Return the fault that this event begins."""
     body = {name: value for name, value in event.body.items() if name != "fault"}
     if event.kind == "partition":
         return Partition(tuple(tuple(side) for side in body["sides"]), body["one_way"])
+    if body.pop("held", False):
+        return Held(**body)
     make: Callable[..., Link] = StaleLink if "stale" in body else Link
     return make(**{name: tuple(value) if isinstance(value, list) else value for name, value in body.items()})
 
 
-def can_lose(fault: Partition | Link, src: str, dst: str) -> bool:
-    """Return whether a fault can lose messages from `src` to `dst`."""
+def can_lose(fault: LinkFault, src: str, dst: str) -> bool:
+    """Return whether a fault can lose messages from `src` to `dst`, or withhold them for as long as it lasts."""
     if isinstance(fault, Partition):
         return fault.blocks(src, dst)
-    return fault.loss > 0 and fault.applies_to(src, dst)
+    return (isinstance(fault, Held) or fault.loss > 0) and fault.applies_to(src, dst)
 
 
-def longest_delay(fault: Partition | Link) -> Seconds:
+def longest_delay(fault: LinkFault) -> Seconds:
     """Return the longest delay that a fault can add to a message. Reordering can triple the delay."""
-    if isinstance(fault, Partition):
+    if not isinstance(fault, Link):
         return 0.0
     delay = bounds(fault.delay)[1] + fault.jitter
     return 3 * delay if fault.reorder else delay

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from ds101 import Node
+from ds101 import Node, Simulation
 from ds101.trace import Event, Trace
 from ds101.trials import FaultTimeline, Trial
 from ds101.trials.fault_schedule import KINDS, draw_faults
@@ -101,3 +101,16 @@ def test_the_timeline_can_read_the_faults_that_a_simulation_records() -> None:
     faults = FaultTimeline(trial.run(Idle, watch=False).trace)
     assert faults.nodes == NODES
     assert all(faults.reachable(node, 0.0, 1.0) != NODES for node in NODES)
+
+
+@pytest.mark.parametrize("one_way", [False, True])
+def test_a_link_is_disconnected_while_its_messages_are_held_back(one_way: bool) -> None:
+    with Simulation(Idle, n=3, seed=1) as world:
+        with world.hold_back("n1", "n2", one_way=one_way):
+            world.wait(1)
+        world.wait(1)
+    faults = FaultTimeline(world.trace)
+    assert not faults.undisturbed(0.0, 1.0)
+    assert faults.reachable("n1", 0.2, 0.8) == ("n1", "n3")
+    assert faults.undisturbed(1.1, 2.0)
+    assert faults.connected("n1", "n2", 1.1, 2.0)

@@ -14,7 +14,7 @@ from ds101.event import Event
 from ds101.labs.lab03.given import SUSPECTS, TRUSTS
 from ds101.trace import Trace
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span, can_lose, fault_of, longest_delay
+from ds101.trials.fault_timeline import LinkFault, Span, can_lose, fault_of, longest_delay
 from ds101.units import Seconds
 from ds101.world.faults import Link, Partition, StaleLink
 
@@ -59,7 +59,7 @@ class Timeline:
         self.restarted: dict[str, Seconds] = {}
         self.verdicts: dict[tuple[str, str], list[tuple[Seconds, bool]]] = defaultdict(list)
         self.sends: list[Event] = []
-        self.links: dict[str, tuple[Partition | Link, Span]] = {}
+        self.links: dict[str, tuple[LinkFault, Span]] = {}
         for event in run.trace:
             self._record(event)
         # Delays add up, and a delayed message holds up later ones even after its fault has ended.
