@@ -125,13 +125,11 @@ def check(
 
     The exit status is 0 if all of the lab's properties hold, and 1 otherwise.
     """
-    from ds101.labs.checking import show_report
+    from ds101.labs.file_check import check_file
     from ds101.labs.specification import Effort
-    from ds101.labs.submission import parts_in
 
-    parts = parts_in(file or _find_notebook(lab), lab)
-    report = show_report(lab, *parts, only=only, effort=Effort(seed, size, replay, seeds=seeds))
-    raise typer.Exit(code=0 if report.points == report.max_points else 1)
+    passed = check_file(lab, file or _find_notebook(lab), only, Effort(seed, size, replay, seeds=seeds))
+    raise typer.Exit(code=0 if passed else 1)
 
 
 @app.command(cls=CiCommand, rich_help_panel=LIBRARY_USERS)

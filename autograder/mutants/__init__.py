@@ -18,15 +18,16 @@ A listed mutant is the reference solution with one bug that students make, writt
 from __future__ import annotations
 
 import importlib
-import linecache
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ds101.errors import Mistake
 from ds101.labs import own_labs
+from ds101.labs.source_cells import Cell
 from ds101.labs.specification import find_lab
-from ds101.labs.submission import define
+from ds101.labs.submission import Loader
 
 ROOT = own_labs.ROOT
 __path__.append(str(ROOT / own_labs.MUTANTS))
@@ -104,10 +105,11 @@ def reference_source(lab: str) -> str:
 
 def parts_of(lab: str, source: str, name: str) -> tuple[Any, ...]:
     """Define a lab's parts from source code, which tracebacks refer to as `name`."""
-    names: dict[str, Any] = {"__name__": "__main__"}
-    linecache.cache[name] = (len(source), None, source.splitlines(keepends=True), name)
-    define(source, name, names)
-    return tuple(names[part] for part in find_lab(lab).parts)
+    loader = Loader(lab, [Cell(source, name)], name)
+    parts = loader.parts()
+    if loader.errors:
+        raise Mistake(loader.errors[0])
+    return parts
 
 
 def designs(lab: str) -> dict[str, str]:

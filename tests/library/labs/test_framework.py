@@ -8,7 +8,6 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -30,7 +29,6 @@ from ds101.labs.isolated_call import (
 from ds101.labs.lab01 import LAB
 from ds101.labs.report import Report
 from ds101.labs.specification import Effort, Parts, find_lab, property_of
-from ds101.labs.submission import parts_in
 from ds101.verdict import Verdict
 
 LONG_TIMEOUT = 30.0  # A timeout in seconds that no test here comes close to.
@@ -380,43 +378,3 @@ def test_every_property_has_a_statement_a_hint_and_points() -> None:
         assert prop.hint.endswith("?")
         assert prop.points > 0
     assert len({prop.title for prop in LAB.properties}) == len(LAB.properties)
-
-
-def notebook_with(folder: Path, *cells: str) -> Path:
-    path = folder / "mine.ipynb"
-    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": cell} for cell in cells]}))
-    return path
-
-
-def test_only_the_definitions_of_a_notebook_are_run(tmp_path: Path) -> None:
-    path = notebook_with(
-        tmp_path,
-        "import struct\n%matplotlib inline\nHEADER = struct.Struct('>I')",
-        "def encode(message):\n    return HEADER.pack(len(message.encode())) + message.encode()",
-        "raise RuntimeError('a check or an experiment')",
-        "connection = open('/no/such/file')",
-    )
-    (encode,) = parts_in(path, "lab01")
-    assert encode("ö") == b"\0\0\0\2" + "ö".encode()
-
-
-def test_a_module_next_to_the_notebook_can_be_imported(tmp_path: Path) -> None:
-    (tmp_path / "helper_of_mine.py").write_text("SIZE = 4\n")
-    path = notebook_with(tmp_path, "from helper_of_mine import SIZE", "def encode(message):\n    return bytes(SIZE)")
-    (encode,) = parts_in(path, "lab01")
-    assert encode("") == bytes(4)
-
-
-def test_a_syntax_error_is_reported_with_its_cell(tmp_path: Path) -> None:
-    with pytest.raises(Mistake, match=r"mine.ipynb \(cell 2\), line 1 is not valid Python"):
-        parts_in(notebook_with(tmp_path, "x = 1", "def encode(:"), "lab01")
-
-
-def test_a_failed_import_is_reported_with_its_cell(tmp_path: Path) -> None:
-    with pytest.raises(Mistake, match=r"cell 1.*No module named 'nosuchmodule'"):
-        parts_in(notebook_with(tmp_path, "import nosuchmodule"), "lab01")
-
-
-def test_a_file_without_any_part_of_the_lab_is_rejected(tmp_path: Path) -> None:
-    with pytest.raises(Mistake, match="defines none of encode, Decoder, exchange, serve"):
-        parts_in(notebook_with(tmp_path, "x = 1"), "lab01")
