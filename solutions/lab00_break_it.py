@@ -365,6 +365,44 @@ with Cluster(ReplyFirst, n=1) as world:
 # - A node runs one handler at a time, and its messages leave when the handler returns.
 # - The most dangerous bugs raise no error. Finding them takes injected faults and a check of the results.
 #
+# ## The rules for attributes
+#
+# This section is a reference for the later labs, so you can skip it for now. The model checker and the grader copy a
+# node's state between handlers, and real nodes share no memory. The same rules therefore apply in a notebook, in
+# `ds101 check` and in grading.
+#
+# **An attribute may hold any data.** That includes numbers, strings, bytes, lists, tuples, sets, dicts, the classes in
+# `collections`, enums, dataclasses, messages, `self.random`, and instances of your own classes that consist of such
+# data. It may not hold a function, a method, a generator, a lock, a file, a node or `self.storage`. If a helper object
+# needs its node, pass the node to the helper's method, as in `self.health.check(self)`. A `defaultdict` may have a
+# `lambda` as its factory, as long as the `lambda` uses no local variable and does not use `self`.
+#
+# **Two attributes may not be the same list, set or dict.** Write `self.old = list(self.new)` to make a copy. Objects
+# inside attributes may be shared.
+#
+# **Globals and class attributes are constants.** They may be lists, sets and dicts, and top-level code may fill them in,
+# but a node may only read them. Keep everything that changes in attributes or in storage, including caches and counters.
+#
+# **Storage and messages hold copies.**
+#
+# | | Attributes | `self.storage` | Messages and timers |
+# |---|---|---|---|
+# | Survives a crash | No | Yes | A message that has left does, and a timer does not. |
+# | Keeps the order of a dict | Yes | Yes | Yes |
+# | Keeps the types | Yes | Yes | A value arrives as the type in its field's annotation, so a `Counter` in a `dict` field arrives as a `dict`. |
+# | Can be changed in place | Yes | No. Change a copy, and assign it to the key. | A change after sending or setting it has no effect. |
+# | Shares objects with the attributes | Yes | No | No |
+#
+# Compare values with `==`. The operator `is` is reliable only for `None`, enum members, mutable objects inside the
+# attributes, and global constants that have not passed through storage or a message.
+#
+# **The order of a set is arbitrary.** For strings, Python chooses a different order in every process. You may iterate
+# over a set or take any element from it, but your solution must be correct for every order, and a failing run may not
+# replay after a kernel restart. Use `sorted(names)` or a dict when the order matters.
+#
+# **Handlers must be deterministic**, so that a failing run can be replayed. Use `self.random` and `self.now()` instead
+# of the modules `random`, `uuid` and `time`. Do not let a decision depend on `hash()` of a string or on `id()`.
+#
 # ## Sources
 #
 # - Leslie Lamport. "Time, Clocks, and the Ordering of Events in a Distributed System." *Communications of the ACM* 21(7),

@@ -11,7 +11,7 @@ from typing import Any
 
 from autograder.inside.protocol import Call, Raised, Returned, Run
 from autograder.inside.solution import Solution
-from ds101.canonical.binary import from_bytes, to_bytes
+from ds101.canonical.binary import from_bytes, snapshot, to_bytes
 from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.labs.isolated_call import make_portable
 
@@ -21,19 +21,28 @@ NO_STATE = b""
 def call_part(solution: Solution, call: Call) -> Returned | Raised:
     """Call a function or method, and return its result together with the object's new state."""
     part, arguments = solution.parts[call.part], pickle.loads(call.arguments)
+    constants = solution.constants
     try:
         with redirect_stdout(io.StringIO()), perturbed_hashes(call.perturbed):
             if not call.method:
-                return Returned(to_bytes(to_builtin(part(*arguments))), NO_STATE)
-            if call.method == "__init__":
-                return Returned(to_bytes(None), to_bytes(part(*arguments)))
-            instance = from_bytes(call.state, call.perturbed)
-            value = getattr(instance, call.method)(*arguments)
-            return Returned(to_bytes(to_builtin(value)), to_bytes(instance))
+                value, instance = part(*arguments), None
+            elif call.method == "__init__":
+                value, instance = None, part(*arguments)
+            else:
+                instance = from_bytes(call.state, call.perturbed, call.keeps_order)
+                value = getattr(instance, call.method)(*arguments)
+        constants.check()
+        return Returned(to_bytes(to_builtin(value), keeps_order=True), _state_of(instance, call.keeps_order))
     except (SystemExit, KeyboardInterrupt):
         os._exit(1)
     except BaseException as error:
         return solution.raised(error)
+
+
+def _state_of(instance: Any, keeps_order: bool) -> bytes:
+    if instance is None:
+        return NO_STATE
+    return snapshot(instance)[0] if keeps_order else to_bytes(instance)
 
 
 def to_builtin(value: Any) -> Any:
@@ -58,7 +67,7 @@ def run_function(solution: Solution, run: Run) -> Returned | Raised:
     arguments = pickle.loads(run.arguments)
     try:
         with redirect_stdout(io.StringIO()):
-            return Returned(to_bytes(make_portable(function(*parts, *arguments))), NO_STATE)
+            return Returned(to_bytes(make_portable(function(*parts, *arguments)), keeps_order=True), NO_STATE)
     except Exception as error:
         return solution.raised(error)
 

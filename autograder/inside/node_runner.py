@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import redirect_stdout, suppress
-from random import Random
 from typing import Any
 
 import cloudpickle
@@ -15,10 +14,11 @@ import msgspec
 
 from autograder.inside.protocol import Attributes, Done, HandleEvent, RandomReply, RandomRequest
 from autograder.inside.solution import Solution
-from ds101.canonical.binary import from_bytes, to_bytes
+from ds101.canonical.binary import from_bytes, snapshot, to_bytes
 from ds101.errors import Mistake
 from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.explorer.recording_context import CapturedStdout, NondeterminismError, RecordingContext, ScriptedRandom
+from ds101.explorer.scripted_random import NodeRandom
 from ds101.model.messages import decode_body
 from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_for, new_node, start_node
 from ds101.model.pickler import dumps, find_class
@@ -47,7 +47,7 @@ class RunningContext(RecordingContext):
         raise NotImplementedError  # Only the explorer makes choices.
 
 
-class RemoteRandom(Random):
+class RemoteRandom(NodeRandom):
     """`self.random` outside the explorer, which produces the same numbers as the node's generator in the judge.
 
     It uses up the words that came with the request first. After that, the judge draws each number.
@@ -102,10 +102,11 @@ class Incarnation:
         self.context = RunningContext(first.id, first.nodes, self.node_class, self.disk, self.random, ())  # type: ignore[arg-type]
         self.node = new_node(self.node_class, self.context)
         if first.state:
-            vars(self.node).update(from_bytes(first.state, keeps_order=True))
+            vars(self.node).update(from_bytes(first.state))
 
     def run(self, request: HandleEvent) -> Done:
         """Run a handler and return its outcome."""
+        NodeRandom.current = self.random
         self.context.effects, self.context.varies = [], False
         self.random.words, self.random.words_used = request.random_words, 0
         self.context.current_time = request.now or 0.0
@@ -116,20 +117,33 @@ class Incarnation:
             return Done(effects, [], None, self.solution.raised(raised))
         attributes = None
         if request.include_state:
-            with suppress(Mistake):  # A state that cannot be copied is simply not cached.
-                attributes = self.attributes(keeps_order=True)
+            with suppress(Exception):  # A state that cannot be copied is simply not cached.
+                attributes = self.attributes()
         return Done(effects, [], attributes, None, varies=self.context.varies, words_used=self.random.words_used)
 
-    def attributes(self, keeps_order: bool) -> Attributes:
-        """Return the node's current attributes."""
-        return _attributes(self.node, keeps_order)
+    def attributes(self) -> Attributes:
+        """Return the node's current attributes, from which it can be restored."""
+        attributes = attributes_of(self.node)
+        state, is_exact = snapshot(attributes)
+        has_spare_number = vars(self.random).get("gauss_next") is not None  # `gauss` draws two numbers at a time.
+        return Attributes(state, _shown(attributes, state), is_exact and not has_spare_number)
+
+    def shown_attributes(self) -> Attributes:
+        """Return the node's current attributes for display. This fails only if it would also fail in a notebook."""
+        attributes = attributes_to_copy(self.node)
+        with suppress(Exception):
+            return self.attributes()
+        shown = {name: _format_value(value) for name, value in attributes.items() if not _is_plain(value)}
+        return Attributes(to_bytes(attributes | shown, keeps_order=True), shown, is_exact=False)
 
 
 def run_from_state(solution: Solution, request: HandleEvent) -> Done:
     """Run a handler from a given state for the explorer. The node is discarded afterward."""
     node_class = solution.node(request.part, request.settings)
     disk = _disk(request)
-    context = RecordingContext(request.id, request.nodes, node_class, disk, ScriptedRandom(0), request.script)
+    context = RecordingContext(
+        request.id, request.nodes, node_class, disk, ScriptedRandom(0), request.script, keeps_order=request.keeps_order
+    )
     node = new_node(node_class, context)
     vars(node).update(from_bytes(request.state, request.perturbed, request.keeps_order) if request.state else {})
     try:
@@ -138,13 +152,15 @@ def run_from_state(solution: Solution, request: HandleEvent) -> Done:
     except NondeterminismError as reason:
         return Done([], context.options, None, None, solution.relabel(str(reason)))
     error = None if raised is None else solution.raised(raised)
-    return Done(list(_requested_effects(context)), context.options, _attributes(node, request.keeps_order), error)
+    effects = list(_requested_effects(context))
+    return Done(effects, context.options, _explored_attributes(node, request.keeps_order), error)
 
 
 def _run(
     solution: Solution, part: str, node: Node, request: HandleEvent, context: RecordingContext
 ) -> BaseException | None:
     """Run a handler, and return the exception that it raised, if any."""
+    constants = solution.constants
     try:
         with redirect_stdout(CapturedStdout(context)), perturbed_hashes(request.perturbed):
             if request.event == "start":
@@ -154,6 +170,7 @@ def _run(
                 event = decode_body(kind, msgspec.json.decode(request.body))
                 handler = getattr(node, str(handler_for(type(node), kind)))
                 handler(event) if request.sender is None else handler(event, request.sender)
+        constants.check()
     except (KeyboardInterrupt, NondeterminismError):
         raise
     except BaseException as raised:
@@ -163,8 +180,10 @@ def _run(
 
 def _disk(request: HandleEvent) -> dict[str, bytes]:
     """Convert the request's stored values to the pickled form that a node's storage uses."""
-    stored = (request.storage or {}).items()
-    return {key: data if data.startswith(PICKLE_PREFIX) else dumps(from_bytes(data)) for key, data in stored}
+    return {
+        key: data if data.startswith(PICKLE_PREFIX) else dumps(from_bytes(data, request.perturbed, request.keeps_order))
+        for key, data in (request.storage or {}).items()
+    }
 
 
 def _requested_effects(context: RecordingContext) -> Iterator[Effect]:
@@ -178,23 +197,30 @@ def _requested_effects(context: RecordingContext) -> Iterator[Effect]:
 
 def _saved(context: RecordingContext, key: str, data: bytes) -> Saved:
     """Build the effect for a storage write, using canonical bytes if the judge will compare the value."""
-    if isinstance(context, RunningContext):
-        needs_canonical = context.canonical_storage or CLASS_MARKER in data
-        return Saved(key, to_bytes(cloudpickle.loads(data)) if needs_canonical else data)
-    canonical = to_bytes(cloudpickle.loads(data))
-    return Saved(key, canonical, _format_value(from_bytes(canonical)))
+    if not isinstance(context, RunningContext):
+        canonical = to_bytes(cloudpickle.loads(data), context.keeps_order)
+        return Saved(key, canonical, _format_value(from_bytes(canonical)))
+    if context.canonical_storage or CLASS_MARKER in data:
+        with suppress(Mistake):  # The pickle of a value that has no canonical form works just as well.
+            return Saved(key, snapshot(cloudpickle.loads(data))[0])
+    return Saved(key, data)
 
 
-def _attributes(node: Node, keeps_order: bool = False) -> Attributes:
+def _explored_attributes(node: Node, keeps_order: bool) -> Attributes:
     attributes = attributes_of(node)
     try:
         state = to_bytes(attributes, keeps_order)
     except Mistake:
         attributes_to_copy(node)  # This raises an error that names the offending attribute.
         raise
+    return Attributes(state, _shown(attributes, state))
+
+
+def _shown(attributes: dict[str, Any], state: bytes) -> dict[str, str]:
+    """Format the attributes that the judge cannot decode. Using a copy proves that the state can be restored."""
     opaque_names = [name for name, value in attributes.items() if not _is_plain(value)]
-    copy = from_bytes(state, keeps_order=keeps_order) if opaque_names else {}
-    return Attributes(state, {name: _format_value(copy[name]) for name in opaque_names})
+    copy = from_bytes(state) if opaque_names else {}
+    return {name: _format_value(copy[name]) for name in opaque_names}
 
 
 def _format_value(copy: Any) -> str:

@@ -53,7 +53,7 @@ class HandleEvent(Frame, tag=True):
         now: The current time, or None in the explorer.
         state: The state to start from, b"" for a node that has not started, or None to continue the running node.
         script: The outcomes that the explorer has selected for the handler's random choices.
-        perturbed: Iterate over sets in a different order.
+        perturbed: Iterate over dicts in a different order, and use different results for `hash()`.
         keeps_order: Treat two dicts as different if their keys are in a different order.
         include_state: Include the running node's new state in the reply.
         canonical_storage: Report stored values in the canonical encoding, which the judge can decode. This is three
@@ -82,7 +82,7 @@ class HandleEvent(Frame, tag=True):
 class State(Frame, tag=True):
     """A request for the attributes of the running node."""
 
-    keeps_order: bool = False
+    restorable: bool = False  # If false, the attributes are only displayed, so they need not be complete.
 
 
 class RandomReply(Frame, tag=True):
@@ -102,6 +102,7 @@ class Call(Frame, tag=True):
     state: bytes
     arguments: bytes  # pickled tuple
     perturbed: bool = False
+    keeps_order: bool = True
 
 
 class Run(Frame, tag=True):
@@ -148,10 +149,14 @@ class Parts(Frame, tag=True):
 
 
 class Attributes(Frame, tag=True):
-    """A node's attributes as canonical bytes, with a string representation of each one that is not plain data."""
+    """A node's attributes as canonical bytes, with a string representation of each one that is not plain data.
+
+    Unless `is_exact` is true, a node that is restored from `state` may iterate over its sets in a different order.
+    """
 
     state: bytes
     shown: dict[str, str]
+    is_exact: bool = True
 
 
 class Done(Frame, tag=True):

@@ -83,7 +83,7 @@ class RequestHandler:
                 return self._incarnation.run(request)
             case State():
                 assert self._incarnation is not None
-                return self._incarnation.attributes(request.keeps_order)
+                return self._incarnation.attributes() if request.restorable else self._incarnation.shown_attributes()
             case Call():
                 return call_part(self.solution, request)
             case Run():

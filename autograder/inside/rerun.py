@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
-from ds101.errors import MessageStorm, Mistake, NodeError
+from ds101.errors import Inconclusive, MessageStorm, Mistake, NodeError
+from ds101.labs.checking import accepting_any_design
 from ds101.labs.specification import Effort, Parts, Property, find_lab
 from ds101.labs.stages.explain_failure import format_replay
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.replay import replay_run
 from ds101.labs.stages.trial_runner import check_run, run_trial
-from ds101.model.attribute_names import allowing_unused_names
 from ds101.trials.trial import trial_from
 from ds101.verdict import Verdict
 from ds101.world.watchdog import handler_timeout
@@ -25,18 +27,19 @@ def fails_again(*arguments: Any) -> bool:
     *solution, (names, lab, title, stage_name, encoded_run, size) = arguments
     parts, prop = dict(zip(names, solution, strict=True)), find_lab(lab).property(title)
     stage = next(stage for stage in prop.data["worlds"] if stage.name == stage_name)
-    with allowing_unused_names():
+    with accepting_any_design():
         if stage.kind == "simulation":
             return _trial_fails(prop, stage, parts, encoded_run)
         if encoded_run:
-            return _schedule_fails(prop, stage, parts, encoded_run)
+            with suppress(Mistake):  # A notebook may refuse the solution at a point where the judge saw a crash.
+                return _schedule_fails(prop, stage, parts, encoded_run)
         return _search_fails(prop, stage, parts, size)
 
 
 def _trial_fails(prop: Property, stage: Any, parts: Parts, line: str) -> bool:
     """Run a trial through its stage, which unlike a replay applies the same limits as the original run."""
     try:
-        nodes = stage.nodes(parts)
+        nodes = nodes_for(stage, parts)
     except Mistake:
         return True
     trial = trial_from(line, nodes)
@@ -60,4 +63,7 @@ def _search_fails(prop: Property, stage: Any, parts: Parts, size: int) -> bool:
     search = stage.begin(parts, [prop], Effort(size=size))
     for _ in search.search(prop):
         pass
-    return search.outcomes[prop.title].failure is not None
+    outcome = search.outcomes[prop.title]
+    if outcome.undecided:
+        raise Inconclusive(outcome.undecided)
+    return outcome.failure is not None

@@ -13,13 +13,13 @@ import cloudpickle
 
 from autograder.inside.protocol import EventType, PartDescription, Parts, Raised
 from ds101.canonical.binary import names
-from ds101.model.code_transfer import walk
+from ds101.model.code_transfer import is_sentinel, walk
+from ds101.model.constants import Constants
 from ds101.model.messages import TypeRegistry, fields_of
 from ds101.model.module_names import is_local
 from ds101.model.node import Node, handler_for, on
 from ds101.model.source_location import is_user_code, user_frames
-from ds101.model.state import is_sentinel
-from ds101.model.type_discovery import discover_types, freeze_globals
+from ds101.model.type_discovery import discover_types
 
 MAX_MESSAGE_LENGTH = 2_000  # characters
 
@@ -38,7 +38,14 @@ class Solution:
                 names.learn(use.value)
             elif is_sentinel(use.value):
                 names.learn_sentinel(use.value)
-        freeze_globals(reached if len(self.nodes) == len(self.parts) else walk(self.nodes))
+        self._reached = reached
+
+    @cached_property
+    def constants(self) -> Constants:
+        """The values that the parts must not change while they run as nodes or inside nodes, made read-only."""
+        constants = Constants(self._reached, [part for part in self.parts.values() if isinstance(part, type)])
+        constants.freeze()
+        return constants
 
     @cached_property
     def nodes(self) -> list[type[Node]]:

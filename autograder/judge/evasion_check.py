@@ -58,12 +58,12 @@ evasion = EvasionCheck()
 
 def request_state(connection: Connection) -> bytes | None:
     """Return the encoded attributes of the running node, or None if they cannot be copied."""
-    reply = connection.ask(State(keeps_order=True), (Attributes, Raised))
+    reply = connection.ask(State(restorable=True), (Attributes, Raised))
     return reply.state if isinstance(reply, Attributes) else None
 
 
 def compare(
-    connection: Connection, request: HandleEvent, before: bytes | None, after: bytes | None, done: Done
+    connection: Connection, endpoint: str, request: HandleEvent, before: bytes | None, after: bytes | None, done: Done
 ) -> None:
     """Repeat a handler run from its initial state as the model checker would, and record any difference."""
     if before is None or after is None:
@@ -71,14 +71,26 @@ def compare(
     actual = _observable(done.effects, after)
     plain, perturbed = (_run_as_explorer(connection, request, before, perturb) for perturb in (False, True))
     if actual is not None and plain is not None and plain == perturbed != actual:
+        if _run_from_copy(endpoint, request, before) == plain:
+            return  # The copy has its sets in another order than the running node, and that explains the difference.
         evasion.difference = (
             f"Starting from the same state, {request.part} handles {request.event} differently under the model checker "
             "than in a simulation. This needs manual review."
         )
 
 
+def _run_from_copy(endpoint: str, request: HandleEvent, state: bytes) -> str | None:
+    """Return a handler's outcome in a simulation that starts from a copy of the state, as the model checker does."""
+    connection = Connection(endpoint, "calls")
+    try:
+        done = connection.ask(msgspec.structs.replace(request, state=state, include_state=True), Done, draw=lambda _: 0)
+    finally:
+        connection.close()
+    return None if done.attributes is None else _observable(done.effects, done.attributes.state)
+
+
 def _run_as_explorer(connection: Connection, request: HandleEvent, state: bytes, perturbed: bool) -> str | None:
-    """Return a handler's outcome under the model checker, or None if it depends on time, chance or iteration order."""
+    """Return a handler's outcome under the model checker, or None if it depends on time or chance."""
     stateless_request = msgspec.structs.replace(request, state=state, now=None, perturbed=perturbed, keeps_order=True)
     done = connection.ask(stateless_request, Done)
     if done.nondeterminism or done.options or done.attributes is None:

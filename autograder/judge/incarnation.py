@@ -85,12 +85,16 @@ class HandlerCache:
 
     def find(self, state: int, event: str, body: bytes, sender: str | None) -> tuple[Done, int] | None:
         """Return the cached outcome of an event and the number of the resulting state, or None on a miss."""
-        cached, part = self.outcomes.get((state, event, body, sender)), self.states[state][0].part
+        cached = self.outcomes.get((state, event, body, sender))
+        self.count_run(self.states[state][0].part, is_hit=cached is not None)
+        return cached
+
+    def count_run(self, part: object, *, is_hit: bool) -> None:
+        """Count a handler run, and stop caching the part if too few of its first runs were cache hits."""
         self._runs[part] += 1
-        self._hits[part] += cached is not None
+        self._hits[part] += is_hit
         if self._runs[part] == PROBATION_RUNS and self._hits[part] < PROBATION_RUNS // 2:
             self.forget(part)
-        return cached
 
 
 memory = HandlerCache()
@@ -139,7 +143,9 @@ class SimulatedIncarnation:
         event_key = request.event, request.body, request.sender
         if not (self._shares_sandbox or memory.is_worthwhile(self._part) or self._is_idle(event_key)):
             return self._ask(request, draw)
-        if self._state is not None and (cached := memory.find(self._state, *event_key)):
+        if self._state is None:
+            memory.count_run(self._part, is_hit=False)
+        elif cached := memory.find(self._state, *event_key):
             done, self._state = cached
             return done
         before, request.include_state = self._state, True
@@ -159,6 +165,8 @@ class SimulatedIncarnation:
                     f"the node's state cannot be copied, which is required when there are more than {len(NODES)} nodes"
                 )
             memory.forget(self._part)
+            return done
+        if not (done.attributes.is_exact or self._shares_sandbox):  # Only the sandboxed process has this exact state.
             return done
         storage = _storage_after(storage, [*effects, *done.effects])
         after = LocalState(self._part, self._scope, done.attributes.state, storage)
@@ -200,7 +208,7 @@ class SimulatedIncarnation:
         done = self._connection.ask(request, Done, draw=draw)
         if not done.varies and done.raised is None:
             after = done.attributes.state if done.attributes else request_state(self._connection)
-            compare(self._connection, rerun, before, after, done)
+            compare(self._connection, self._endpoint, rerun, before, after, done)
         return done
 
     def attributes(self) -> Attributes | Raised | None:

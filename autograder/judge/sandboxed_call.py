@@ -76,7 +76,7 @@ def call(
 ) -> tuple[Any, bytes]:
     """Call a part in the current node's sandbox, and return the result and the new state. Errors are re-raised here."""
     endpoint_by_name = dict(endpoints)
-    request = Call(part, method, state, pickle.dumps(arguments), current_handler.perturbed)
+    request = Call(part, method, state, pickle.dumps(arguments), current_handler.perturbed, current_handler.keeps_order)
     reply: Any = ask_from_state(
         endpoint_by_name.get(current_handler.node) or endpoint_by_name[DEFAULT_SANDBOX], request, (Returned, Raised)
     )

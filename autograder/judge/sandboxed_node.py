@@ -48,7 +48,7 @@ _simulations = WeakSet[object]()  # the networks of the simulations that have st
 class SandboxedNode(Node):
     """The base class of all node stubs."""
 
-    __slots__ = ("_incarnation",)
+    __slots__ = __ds101_private__ = ("_incarnation",)  # This attribute is not part of the node's state.
     _part: ClassVar[str] = ""
     _world: ClassVar[int] = 0  # the index among the worlds that run in parallel
     _endpoints: ClassVar[tuple[tuple[str, str], ...]] = ()  # pairs of sandbox name and endpoint
@@ -164,8 +164,9 @@ def _from_state(node: SandboxedNode, context: RecordingContext, event: str, body
     apply_effects(node, node._types, done.effects)
     if done.attributes is not None:
         quota.take(len(done.attributes.state))
-        for name in [name for name in node_vars if name in node_vars.get(STATE + "_names", ())]:
-            del node_vars[name]
+        # Removing all of these keeps the attributes in the same order, however the state was reached.
+        for name in (*node_vars.get(STATE + "_names", ()), STATE, STATE + "_names"):
+            node_vars.pop(name, None)
         attributes = _decode_attributes(done.attributes)
         node_vars.update(attributes)
         node_vars[STATE] = Opaque(done.attributes.state)

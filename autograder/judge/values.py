@@ -24,6 +24,8 @@ from ds101.model.messages import Message, Timer
 from ds101.model.source_location import SourceLocation
 
 MAX_DEPTH = 100
+MAX_OBJECT_DEPTH = 50  # The contents of deeper objects, such as the tail of a linked list, are skipped.
+MUTABLE_TAGS = ("l", "s", "d", "O")
 MAX_PARTS = 1_000_000  # items per value, counting a shared item each time that it occurs
 MAX_NAME = 80  # characters
 _decode = msgspec.msgpack.Decoder().decode
@@ -143,12 +145,14 @@ class _Decoder:
         return container
 
     def _read_s(self, parts: list[Any], depth: int) -> set[Any]:
-        container = {self._standalone(part, depth) for part in parts}
-        self._register(container)()
+        container: set[Any] = set()
+        complete = self._register(container)
+        container.update(self.value(part, depth) for part in parts)
+        complete()
         return container
 
     def _read_z(self, parts: list[Any], depth: int) -> frozenset[Any]:
-        return frozenset(self._standalone(part, depth) for part in parts)
+        return frozenset(self.value(part, depth) for part in parts)
 
     def _read_d(self, parts: list[Any], depth: int) -> dict[Any, Any]:
         container: dict[Any, Any] = {}
@@ -161,22 +165,14 @@ class _Decoder:
         return [self.value(part, depth) for part in parts[1:]]
 
     def _read_S(self, parts: list[Any], depth: int) -> set[Any]:  # noqa: N802
-        return {self._standalone(part, depth) for part in parts[1:]}
+        return {self.value(part, depth) for part in parts[1:]}
 
     def _read_D(self, parts: list[Any], depth: int) -> dict[Any, Any]:  # noqa: N802
         return dict(self._pairs(parts[1:], depth))
 
     def _pairs(self, parts: list[Any], depth: int) -> Iterator[tuple[Any, Any]]:
         for key, value in zip(parts[::2], parts[1::2], strict=True):
-            yield self._standalone(key, depth), self.value(value, depth)
-
-    def _standalone(self, tree: Any, depth: int) -> Any:
-        """Decode a set element or dict key. It was encoded on its own, so its references are local to it."""
-        decoder = _Decoder(self.types)
-        decoder.parts = self.parts
-        value = decoder.value(tree, depth)
-        self.parts = decoder.parts
-        return value
+            yield self.value(key, depth), self.value(value, depth)
 
     def _read_o(self, parts: list[Any], depth: int) -> Any:
         """Decode an object. Only messages, timers and call outcomes are ever constructed."""
@@ -192,23 +188,35 @@ class _Decoder:
         return event_type(**self.value(state, depth))
 
     def _read_O(self, parts: list[Any], depth: int) -> OpaqueObject:  # noqa: N802  # O tags a mutable object.
-        complete = self._register(OpaqueObject("…"))
-        placeholder = self._foreign(parts, depth)
+        number, complete = len(self.seen), self._register(OpaqueObject("…"))
+        placeholder = self.seen[number] = self._foreign(parts, depth)
         complete()
         return placeholder
 
     def _foreign(self, parts: list[Any], depth: int) -> OpaqueObject:
         """Return a placeholder for an unknown object. Read its contents anyway, as later values may use them."""
         constructor, arguments, state, items, pairs = parts
-        for part in (arguments, state, items):
-            self.value(part, depth)
-        for _ in self._pairs(pairs[1:] if pairs else [], depth):
-            pass
+        contents = [arguments, state, items, *(pairs[1:] if pairs else [])]
+        if depth > MAX_OBJECT_DEPTH:
+            self._skip(contents)
+        else:
+            for part in contents:
+                self.value(part, depth)
         try:
             name = str(arguments[1][1] if constructor == _NEWOBJ else constructor)
         except (LookupError, TypeError):
             name = "object"
         return _foreign_named(name)
+
+    def _skip(self, trees: list[Any]) -> None:
+        """Count the mutable objects in these values without decoding them, so that later references stay valid."""
+        while trees:
+            tree = trees.pop()
+            self._count(1)
+            if type(tree) is list:
+                if tree[0] in MUTABLE_TAGS:
+                    self._register(OpaqueObject("…"))
+                trees += tree[1:]
 
 
 def _outcome(kind: Any, fields: Any) -> Any:

@@ -14,6 +14,7 @@ Aliasing is preserved, so a list that is referenced from two places is still one
 ('l', ('l', 0), ('=', 1))
 
 - encoding.py   `Codec`, which converts a value to its canonical form
+- snapshot.py   a variant of that form for copies that must behave exactly like the original
 - decoding.py   builds a fresh value from a canonical form
 - binary.py     canonical values as bytes that mean the same in every process
 - form.py       the tags, and renaming nodes within a canonical value

@@ -20,6 +20,7 @@ import msgspec
 
 from ds101.canonical.encoding import Codec
 from ds101.canonical.form import CanonicalValue
+from ds101.canonical.snapshot import SnapshotEncoder
 from ds101.errors import Mistake
 from ds101.model.state import is_self_contained
 
@@ -117,7 +118,7 @@ def _codes_in(code: CodeType) -> Iterator[CodeType]:
 
 
 names = ByName()
-_codecs = {keeps_order: Codec(keeps_order, names) for keeps_order in (False, True)}
+_codecs = {keeps_order: Codec(keeps_order, names, perturbs_sets=False) for keeps_order in (False, True)}
 
 
 def to_bytes(value: Any, keeps_order: bool = False) -> bytes:
@@ -126,7 +127,20 @@ def to_bytes(value: Any, keeps_order: bool = False) -> bytes:
     Raises:
         Mistake: If the value cannot be copied.
     """
-    form = _codecs[keeps_order].encode(value)
+    return _pack(_codecs[keeps_order].encode(value))
+
+
+def snapshot(value: Any) -> tuple[bytes, bool]:
+    """Return the bytes of a value as `SnapshotEncoder` encodes it, and whether a copy will have the same set orders.
+
+    Raises:
+        Mistake: If the value cannot be copied.
+    """
+    encoder = SnapshotEncoder(names)
+    return _pack(encoder.encode(value)), encoder.is_exact
+
+
+def _pack(form: CanonicalValue) -> bytes:
     try:
         return encode_form(form)
     except OverflowError:
@@ -136,7 +150,7 @@ def to_bytes(value: Any, keeps_order: bool = False) -> bytes:
 def from_bytes(data: bytes, perturbed: bool = False, keeps_order: bool = False) -> Any:
     """Build a fresh value from its canonical bytes.
 
-    With `perturbed`, its sets iterate in a different order, and so do its dicts unless `keeps_order` is true.
+    With `perturbed`, its dicts iterate in a different order, unless `keeps_order` is true.
     """
     return _codecs[keeps_order].decode(_decode(data), perturbed)
 

@@ -13,8 +13,8 @@ from ds101.model.state import copy_error
 class Decoder:
     """A decoder for one canonical value. It remembers the mutable objects that it builds, to restore aliasing."""
 
-    def __init__(self, find: Callable[[Any], Any], keeps_order: bool, perturbed: bool) -> None:
-        self.find, self.keeps_order, self.perturbed = find, keeps_order, perturbed
+    def __init__(self, find: Callable[[Any], Any], reverses_dicts: bool, perturbs_sets: bool) -> None:
+        self.find, self.reverses_dicts, self.perturbs_sets = find, reverses_dicts, perturbs_sets
         self.seen: list[Any] = []
 
     def decode(self, form: CanonicalValue) -> Any:
@@ -40,11 +40,16 @@ class Decoder:
             container: Any = [] if tag == "l" else {}
             self.seen.append(container)  # Register it first, because its contents may refer to it.
             (container.extend if tag == "l" else container.update)(self._contents(tag, parts))
-        elif tag in "sz":
-            container = self._contents(tag, parts)
-            if tag == "z":
-                return frozenset(container)
+        elif tag == "z":
+            container = frozenset(self._contents(tag, parts))
+        elif tag == "s":
+            index, container = len(self.seen), set()
             self.seen.append(container)
+            contents = self._contents(tag, parts)
+            if self.perturbs_sets:
+                container = self.seen[index] = contents  # Copying this set could undo its perturbation.
+            else:
+                container.update(contents)
         else:
             container = READ_ONLY[tag](self._contents(tag, parts[1:]))
             container.reason = parts[0]
@@ -55,19 +60,15 @@ class Decoder:
             return map(self.decode, parts)
         if tag in "dD":
             return self._items(parts)
-        elements = list(map(self._decode_key, parts))
-        return perturbed_set(elements) if self.perturbed else set(elements)
-
-    def _decode_key(self, form: CanonicalValue) -> Any:
-        """Decode a dict key or set element, which never refers to an object outside itself."""
-        return form if type(form) in ATOMS else Decoder(self.find, self.keeps_order, self.perturbed).decode(form)
+        elements = list(map(self.decode, parts))
+        return perturbed_set(elements) if self.perturbs_sets else elements
 
     def _items(self, parts: list[CanonicalValue], ordered: bool = False) -> Iterable[tuple[Any, Any]]:
         items = [
-            (key if type(key) is str else self._decode_key(key), value if type(value) in ATOMS else self.decode(value))
+            (key if type(key) is str else self.decode(key), value if type(value) in ATOMS else self.decode(value))
             for key, value in zip(parts[::2], parts[1::2], strict=True)
         ]
-        return reversed(items) if self.perturbed and not (ordered or self.keeps_order) else items
+        return reversed(items) if self.reverses_dicts and not ordered else items
 
     def _object(
         self,

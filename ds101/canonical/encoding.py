@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import copyreg
 import struct
-from collections import defaultdict, deque
-from collections.abc import Container, Iterable
+import sys
+from collections import defaultdict
+from collections.abc import Collection, Container, Iterable
+from dataclasses import is_dataclass
 from enum import Enum
+from functools import lru_cache
+from operator import itemgetter
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Protocol
 
@@ -16,6 +20,7 @@ from ds101.errors import Mistake
 from ds101.model.state import is_self_contained
 
 _reducers: dict[type, Any] = copyreg.dispatch_table  # For types that cannot reduce themselves, such as `re.Pattern`.
+_SHARED = object()  # Takes the place of a form that has not been computed yet.
 
 
 class References(Protocol):
@@ -67,10 +72,13 @@ class Codec:
     Args:
         keeps_order: If true, dicts with the same items in a different order have different forms.
         references: How to refer to classes, functions and sentinels. The default is `ByNumber`.
+        perturbs_sets: Whether a perturbed copy has its sets in another order, and not only its dicts.
     """
 
-    def __init__(self, keeps_order: bool = False, references: References | None = None) -> None:
-        self.keeps_order = keeps_order
+    def __init__(
+        self, keeps_order: bool = False, references: References | None = None, perturbs_sets: bool = True
+    ) -> None:
+        self.keeps_order, self._perturbs_sets = keeps_order, perturbs_sets
         self._references = references or ByNumber()
 
     def encode(self, value: Any) -> CanonicalValue:
@@ -85,7 +93,7 @@ class Codec:
         Raises:
             Mistake: If the value cannot be copied.
         """
-        return value if type(value) in ATOMS else _Encoder(self._references, self.keeps_order).encode(value)
+        return value if type(value) in ATOMS else Encoder(self._references, self.keeps_order).encode(value)
 
     def decode(self, form: CanonicalValue, perturbed: bool = False) -> Any:
         """Build a fresh value from its canonical form.
@@ -97,10 +105,11 @@ class Codec:
         Returns:
             A new value that equals the encoded one.
         """
-        return Decoder(self._references.find, self.keeps_order, perturbed).decode(form)
+        reverses_dicts = perturbed and not self.keeps_order
+        return Decoder(self._references.find, reverses_dicts, perturbed and self._perturbs_sets).decode(form)
 
 
-class _Encoder:
+class Encoder:
     """An encoder for one value. It remembers the mutable objects that it has seen, to preserve aliasing."""
 
     def __init__(self, references: References, keeps_order: bool) -> None:
@@ -121,7 +130,7 @@ class _Encoder:
             return ("t", *map(self.encode, value))
         if isinstance(value, type) or id(value) in self.references.sentinels or _is_builtin_function(value):
             return ("c", self.references.refer(value))
-        if _is_mutable(kind):
+        if self.tracks(kind):
             if id(value) in self.seen:
                 return ("=", self.seen[id(value)])
             self.seen[id(value)] = len(self.seen)
@@ -133,21 +142,41 @@ class _Encoder:
         if tag in "dD":
             parts = self._pairs(value.items(), self.keeps_order)
         else:
-            parts = map(self.encode, value) if tag in "lL" else in_order(map(self._encode_key, value))
+            parts = map(self.encode, value) if tag in "lL" else self.elements(value)
         return (tag, value.reason, *parts) if tag.isupper() else (tag, *parts)
 
-    def _encode_key(self, value: Any) -> CanonicalValue:
-        """Encode a dict key or set element. It cannot refer to earlier objects, because it has not been sorted yet."""
-        return value if type(value) in ATOMS else _Encoder(self.references, self.keeps_order).encode(value)
+    def tracks(self, kind: type) -> bool:
+        """Return whether two references to one object of this type must still share it in a copy."""
+        return _is_mutable(kind)
+
+    def elements(self, value: Collection[Any]) -> Iterable[CanonicalValue]:
+        """Encode the elements of a set."""
+        return [self.encode(element) if form is _SHARED else form for form, element in self._sorted(value)]
 
     def _pairs(self, items: Iterable[tuple[Any, Any]], keeps_order: bool) -> Iterable[CanonicalValue]:
-        pairs = [(key if type(key) is str else self._encode_key(key), value) for key, value in items]
-        if not keeps_order:
-            values = dict(pairs)
-            pairs = [(key, values[key]) for key in in_order(values)]
-        for key, value in pairs:
-            yield key
+        if keeps_order:
+            pairs = [(_SHARED, key, value) for key, value in items]
+        else:
+            values = dict(items)
+            pairs = [(form, key, values[key]) for form, key in self._sorted(values)]
+        for form, key, value in pairs:
+            yield form if form is not _SHARED else key if type(key) is str else self.encode(key)
             yield value if type(value) in ATOMS else self.encode(value)
+
+    def _sorted(self, keys: Iterable[Any]) -> list[tuple[CanonicalValue, Any]]:
+        """Sort dict keys or set elements by their forms, and return each one with its form.
+
+        Mutable objects are numbered in the order of their appearance, so a key that contains one has to be encoded
+        again in its final position. Its form is then `_SHARED`.
+        """
+        known = len(self.seen)
+        triples = []
+        for key in keys:
+            form = key if type(key) in ATOMS else self.encode(key)
+            triples.append((form, _SHARED if len(self.seen) > known else form, key))
+            while len(self.seen) > known:
+                self.seen.popitem()
+        return [(form, key) for _, form, key in in_order(triples, itemgetter(0))]
 
     def _object(self, value: Any) -> CanonicalValue:
         """Encode any other object through the reduce protocol that `pickle` uses."""
@@ -165,8 +194,11 @@ class _Encoder:
             return ("c", self.references.refer(value))
         constructor, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
         ordered = hasattr(value, "move_to_end")  # The order of an OrderedDict is part of its value.
+        is_tracked = self.tracks(type(value))
+        if type(state) is dict and not is_tracked:
+            state = dict(state)  # Otherwise, a second reference to the object would make its state an alias.
         return (
-            "O" if _is_mutable(type(value)) else "o",
+            "O" if is_tracked else "o",
             self.references.refer(constructor),
             self._arguments(value, arguments),
             self.encode(state),
@@ -181,7 +213,7 @@ class _Encoder:
         if isinstance(value, defaultdict) and is_self_contained(value.default_factory):
             return ("t", ("c", self.references.refer(value.default_factory)))
         if isinstance(value, set | frozenset):  # A subclass reduces to a list of its elements, in arbitrary order.
-            arguments = (frozenset(value),)
+            return ("t", ("z", *self.elements(value)))
         return self.encode(tuple(arguments))
 
 
@@ -189,14 +221,20 @@ def _reduce(value: Any) -> Any:
     return value.__reduce_ex__(4)
 
 
+@lru_cache(maxsize=1_000)
 def _is_mutable(kind: type) -> bool:
-    """Return whether aliasing matters for objects of this type."""
-    if kind in (list, dict, set, deque, bytearray):
-        return True
-    if kind in TAGS or issubclass(kind, Enum):
+    """Return whether aliasing matters for objects of this type. A user's class can be both hashable and mutable."""
+    if kind in TAGS:
+        return kind in (list, dict, set)
+    if issubclass(kind, Enum):
         return False
     equals: Any = kind.__eq__
-    return kind.__hash__ is None or (equals is object.__eq__ and hasattr(kind, "__dict__"))
+    if kind.__hash__ is None or equals is object.__eq__:
+        return True
+    if is_dataclass(kind):
+        return not kind.__dataclass_params__.frozen  # type: ignore[attr-defined]
+    is_standard = kind.__module__.partition(".")[0] in sys.stdlib_module_names
+    return not (is_standard or issubclass(kind, tuple | frozenset | str | bytes | int | float))
 
 
 def _is_builtin_function(value: Any) -> bool:

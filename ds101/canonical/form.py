@@ -9,7 +9,7 @@ c          a class or function, by reference
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ds101.errors import Mistake
@@ -24,13 +24,13 @@ TAGS: dict[type, str] = {
 }  # fmt: skip
 
 
-def in_order(values: Iterable[CanonicalValue]) -> list[CanonicalValue]:
-    """Sort canonical values, even if their types differ."""
+def in_order(values: Iterable[Any], form_of: Callable[[Any], CanonicalValue] = lambda form: form) -> list[Any]:
+    """Sort values by their canonical forms, even if the types of these differ."""
     items = list(values)
     try:
-        return sorted(items)
+        return sorted(items, key=form_of)
     except TypeError:
-        return sorted(items, key=repr)
+        return sorted(items, key=lambda item: repr(form_of(item)))
 
 
 def renamed(value: CanonicalValue, names: Mapping[str, str]) -> CanonicalValue:

@@ -29,12 +29,12 @@ from ds101.cluster.recorder import NodeRecorder
 from ds101.cluster.timers import Timers
 from ds101.errors import Mistake
 from ds101.model.code_transfer import walk
+from ds101.model.constants import Constants
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, TypeRegistry, decode_body, encode
 from ds101.model.node import Node, attributes_of, handler_for, new_node
 from ds101.model.source_location import user_frames
 from ds101.model.storage import Storage
-from ds101.model.type_discovery import freeze_globals
 from ds101.processes.event_loop import PreciseEventLoop
 from ds101.world.clock import Clock
 from ds101.world.effects import OutgoingMessage, TimerKey, no_handler
@@ -68,7 +68,7 @@ class NodeConfig(msgspec.Struct):
 def run_node(config: NodeConfig, pickled_class: bytes, disk: int | str) -> None:
     """Run a node until its process is killed. This is the entry point of a node process."""
     node_class, types = cloudpickle.loads(pickled_class)
-    freeze_globals(walk(node_class))
+    Constants(walk(node_class)).freeze()
     if os.environ.get("PYTHONBREAKPOINT", "") in ("", "pdb.set_trace"):
         sys.breakpointhook = _refuse_breakpoint
     gc.freeze()  # Objects created during startup need not be scanned by every collection.

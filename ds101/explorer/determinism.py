@@ -7,17 +7,33 @@ repeated with reordered sets and dicts and with different hashes, and the result
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from copy import deepcopy
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Any, Literal
 
 from ds101.errors import Mistake
 from ds101.model.code_transfer import walk
+from ds101.model.constants import Constants
 from ds101.model.node import Node
-from ds101.model.type_discovery import global_change_message, mutable_globals
 
 ALWAYS_RECHECKED_RUNS = 1_000  # The first runs are all repeated.
 RECHECK_INTERVAL = 16  # After that, one run in this many is repeated.
+_any_set_order = ContextVar("any_set_order", default=False)
+
+
+@contextmanager
+def allowing_any_set_order() -> Iterator[None]:
+    """Accept handlers that depend on the order of a set, and explore only the order that this process happens to use.
+
+    Python may use any order, so every run that the search finds is possible. A lab needs this, because a solution that
+    takes an arbitrary element from a set can be correct.
+    """
+    token = _any_set_order.set(True)
+    try:
+        yield
+    finally:
+        _any_set_order.reset(token)
 
 
 class RestartSearch(BaseException):
@@ -34,14 +50,12 @@ class DeterminismCheck:
     def __init__(self, classes: dict[str, type[Node]], order_matters: bool) -> None:
         self.order_matters = order_matters
         self.runs = 0
-        self._globals = mutable_globals(walk(list(classes.values())))
-        self._initial_globals = deepcopy(self._globals)
+        self.perturbs_sets = not _any_set_order.get()
+        self._constants = Constants(walk(list(classes.values())))
 
     def should_repeat(self) -> bool:
-        """Count a run and return whether to repeat it. Raise `Mistake` if the run modified a global."""
-        for name, value in self._globals.items():
-            if value != self._initial_globals[name]:
-                raise Mistake(global_change_message(name))
+        """Count a run and return whether to repeat it. Raise `Mistake` if the run modified a constant."""
+        self._constants.check()
         self.runs += 1
         return self.runs <= ALWAYS_RECHECKED_RUNS or self.runs % RECHECK_INTERVAL == 0
 
@@ -57,6 +71,11 @@ class DeterminismCheck:
             )
         if not keeps_order:
             raise RestartSearch("order")
+        if not self.perturbs_sets:
+            raise Mistake(
+                f"{handler} depends on hash() or on state outside its node, and both vary between processes. "
+                "Compare values instead of their hashes, and keep all state in self."
+            )
         raise Mistake(
             f"{handler} depends on the order of a set, or on hash(), and both vary between processes. "
             "Iterate over sorted(the_set), and compare values instead of their hashes."

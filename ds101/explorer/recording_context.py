@@ -11,7 +11,7 @@ import io
 from collections.abc import Mapping, Sequence
 from random import Random
 
-from ds101.explorer.scripted_random import ScriptedRandom
+from ds101.explorer.scripted_random import NodeRandom, ScriptedRandom
 from ds101.model.node import Node
 from ds101.model.source_location import current_user_line
 from ds101.model.storage import Storage
@@ -49,6 +49,7 @@ class RecordingContext(NodeContext):
         self.perturbed = perturbed  # If true, this run is a repeat that checks for determinism.
         choices.context = self
         self.random: Random = choices
+        NodeRandom.current = choices
         self.storage = Storage(self.save, saved)
         self.options: list[int] = []
         self.unsupported = ""  # The reason that the search cannot follow this run, if any.

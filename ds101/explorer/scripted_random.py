@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from itertools import accumulate
 from math import prod
 from random import Random
-from typing import Any, Protocol
+from typing import Any, ClassVar, Protocol
 
 from ds101.model.source_location import current_user_line
 
@@ -26,7 +26,24 @@ class Chooser(Protocol):
     def refuse(self, reason: str) -> BaseException: ...
 
 
-class ScriptedRandom(Random):
+class NodeRandom(Random):
+    """The `self.random` of a node whose state is copied between handlers.
+
+    An attribute may refer to this generator, as in `self.backoff = Backoff(self.random)`. The copy of such an attribute
+    refers to the generator of the node that is running.
+    """
+
+    current: ClassVar[Random] = Random(0)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _current_random, ()
+
+
+def _current_random() -> Random:
+    return NodeRandom.current
+
+
+class ScriptedRandom(NodeRandom):
     """A generator whose draws are dictated by the search. Continuous and large draws make the search inconclusive."""
 
     context: Chooser  # One instance serves all runs, because seeding costs more than most handlers.

@@ -60,10 +60,10 @@ class Space:
         self.budgets, self.features, self.idle_steps = budgets, features, features.idle
         self.nodes, self.names = tuple(classes), (*classes, *clients)
         self.types = discover_types(*classes.values())
-        self.codec = Codec(features.order, ByNumber(sentinels_in(*classes.values())))
         self.messages = MessageTable({name: position for position, name in enumerate(self.names)})
         self.crashing = crashing
         determinism = self.determinism = DeterminismCheck(dict(classes), order_matters or self.crashing)
+        self.codec = Codec(features.order, ByNumber(sentinels_in(*classes.values())), determinism.perturbs_sets)
         self.tables = [
             TransitionTable(name, dict(classes), self.types, self.messages, self.codec, determinism, self.crashing)
             for name in classes

@@ -105,7 +105,7 @@ class TransitionTable:
         self._ids: dict[Local, int] = {}
         self._known: dict[tuple[int, Event], tuple[LocalTransition, ...]] = {}
         self._choices = ScriptedRandom(0)
-        self._pickled: dict[CanonicalValue, bytes] = {}
+        self._pickled: dict[tuple[CanonicalValue, bool], bytes] = {}
         self._unpickled: dict[bytes, CanonicalValue] = {}
 
     def id_of(self, local: Local) -> int:
@@ -186,13 +186,12 @@ class TransitionTable:
     def run_once(self, local: int, event: Event, script: Sequence[int], otherwise: bool = False) -> Run:
         """Run the handler once. If `otherwise` is true, reorder its sets and dicts and perturb `hash()`."""
         state = self.locals[local]
-        current_handler.node, current_handler.perturbed = self.name, otherwise
         keeps_order = self.codec.keeps_order
         context = RecordingContext(
             self.name,
             self.nodes,
             self.node_class,
-            self._storage_of(state),
+            self._storage_of(state, otherwise),
             self._choices,
             script,
             otherwise,
@@ -201,6 +200,8 @@ class TransitionTable:
         node = new_node(self.node_class, context)
         vars(node).update(self.codec.decode(state.attributes, otherwise))
         exception = None
+        current_handler.node = self.name
+        current_handler.perturbed, current_handler.keeps_order = otherwise, keeps_order
         try:
             with redirect_stdout(CapturedStdout(context)), perturbed_hashes(otherwise):
                 if isinstance(event, str):  # The node starts or restarts.
@@ -213,7 +214,8 @@ class TransitionTable:
             raise HandlerTimeout(f"In {self.name}, {with_location(str(error), user_frames(error))}") from None
         except BaseException as raised:
             exception = raised
-        current_handler.perturbed = False
+        finally:
+            current_handler.perturbed, current_handler.keeps_order = False, True
         context.check()
         return Run(context, self._frozen(node), exception)
 
@@ -271,13 +273,13 @@ class TransitionTable:
                 content[save.key] = self.tree_of(save.data)
         return tuple(sorted(content.items(), key=lambda item: item[0]))
 
-    def _storage_of(self, local: Local) -> dict[str, bytes]:
-        return {key: self._bytes(tree) for key, tree in local.storage}
+    def _storage_of(self, local: Local, perturbed: bool = False) -> dict[str, bytes]:
+        return {key: self._bytes(tree, perturbed) for key, tree in local.storage}
 
-    def _bytes(self, tree: CanonicalValue) -> bytes:
-        data = self._pickled.get(tree)
+    def _bytes(self, tree: CanonicalValue, perturbed: bool) -> bytes:
+        data = self._pickled.get((tree, perturbed))
         if data is None:
-            data = self._pickled[tree] = dumps(self.codec.decode(tree))
+            data = self._pickled[tree, perturbed] = dumps(self.codec.decode(tree, perturbed))
         return data
 
     def tree_of(self, data: bytes) -> CanonicalValue:

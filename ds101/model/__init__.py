@@ -4,6 +4,7 @@
 - messages.py          `Message` and `Timer`
 - storage.py           durable storage, which survives a crash
 - state.py             the values that a node's attributes may hold
+- constants.py         the globals and class attributes that a node must not change
 - frozen.py            read-only lists, dicts and sets
 - node_validation.py   checks that run when a node class is defined
 - untyped_values.py    the encoding of fields that are annotated with `Any` or `object`
@@ -14,7 +15,7 @@
 - known_names.py       checks for node, client and type names in queries and fault rules
 - attribute_names.py   the attributes that a node's code can set
 - annotations.py       access to annotations that may refer to undefined names
-- type_discovery.py    finds the message types and globals that a node's code uses
+- type_discovery.py    finds the message types and sentinels that a node's code uses
 - code_transfer.py     sends a notebook's functions and classes to another process
 - course_packages.py   installed packages that are analyzed like user code
 - code_names.py        the global names in a code object

@@ -15,17 +15,14 @@ import sys
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import MISSING
+from enum import Enum
 from functools import (
     _lru_cache_wrapper,
     cached_property,
-    lru_cache,
     partial,
-    singledispatch,
     singledispatchmethod,
 )
 from itertools import chain
-from struct import Struct
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
@@ -34,15 +31,13 @@ from cloudpickle.cloudpickle import _class_setstate
 
 from ds101.errors import Mistake
 from ds101.model.code_names import global_names
-from ds101.model.course_packages import is_course_module
 from ds101.model.module_names import Payload, imported_inside, is_defined_in_main, is_local
-from ds101.model.pickler import TYPING_CONSTRUCTS, Pickler, reduce_typing_construct
+from ds101.model.pickler import Pickler, is_pickled_by_value
 from ds101.model.records import field_types, is_record
 from ds101.model.source_location import format_line_of
-from ds101.model.state import IMMUTABLE
+from ds101.model.state import IMMUTABLE, MUTABLE, has_identity
 
 OPEN_FILES = (io.TextIOWrapper, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.FileIO)
-CACHES = {"__msgspec_cache__", "__ds101_kinds__", "__slotnames__"}  # These are rebuilt on demand.
 _by_value_lock = threading.RLock()
 
 
@@ -80,7 +75,7 @@ def dump(value: Any, modules: Sequence[ModuleType] = ()) -> bytes:
 
 
 class _Pickler(Pickler):
-    """A pickler that sends the user's modules by value and omits the caches that msgspec attaches to classes."""
+    """A pickler that also sends the user's modules by value."""
 
     def __init__(self, file: io.BytesIO, root: Any) -> None:
         super().__init__(file)
@@ -103,8 +98,6 @@ class _Pickler(Pickler):
         return {"__file__", *chain.from_iterable(map(names_used_by, code_in(self.root)))}
 
     def reducer_override(self, obj: Any) -> Any:
-        if obj is MISSING:  # `dataclasses` compares defaults with this object by identity.
-            return "MISSING"
         if isinstance(obj, OPEN_FILES):  # cloudpickle would silently send the file's contents instead.
             raise TypeError("an open file belongs to the process that opened it")
         if isinstance(obj, type | FunctionType):
@@ -118,59 +111,12 @@ class _Pickler(Pickler):
             ):
                 cloudpickle.register_pickle_by_value(module)
                 self.by_value.append(module)
-        if is_record(obj) and _is_pickled_by_value(obj):
+        if is_record(obj) and is_pickled_by_value(obj):
             with suppress(Mistake):  # Resolve the annotations now, because the receiving process cannot.
                 field_types(obj)
         if isinstance(obj, ModuleType) and is_local(obj):  # For `import helpers`, send only the names that are used.
             return ModuleType, (obj.__name__,), {name: vars(obj)[name] for name in sorted(self.used & set(vars(obj)))}
-        return _reduce_named(obj) or _reduce_decorated(obj) or _without_caches(super().reducer_override(obj))
-
-
-def _without_caches(reduced: Any) -> Any:
-    """Leave the caches out of a class that is pickled by value.
-
-    They are removed from cloudpickle's copy of the class dictionary. Deleting them from the class itself would race
-    with other threads that use or pickle it.
-    """
-    if isinstance(reduced, tuple) and reduced[-1] is _class_setstate:
-        attributes, _ = reduced[2]
-        for name in CACHES:
-            attributes.pop(name, None)
-    return reduced
-
-
-def _reduce_named(obj: Any) -> Any:
-    """Return how to rebuild a user's typing construct or a `Struct`, neither of which pickle can copy."""
-    if isinstance(obj, TYPING_CONSTRUCTS) and _is_pickled_by_value(obj):
-        return reduce_typing_construct(obj)
-    return (Struct, (obj.format,)) if isinstance(obj, Struct) else None
-
-
-def _reduce_decorated(obj: Any) -> Any:
-    """Return how to reapply a functools decorator, whose caches, locks and weak references cannot be pickled."""
-    if isinstance(obj, _lru_cache_wrapper) and _is_pickled_by_value(obj):
-        return _cached, (obj.__wrapped__, obj.cache_parameters())
-    if isinstance(obj, FunctionType) and obj.__code__ is _SINGLEDISPATCH_WRAPPER_CODE and _is_pickled_by_value(obj):
-        return _dispatching, (singledispatch, obj.__wrapped__, dict(obj.registry))  # type: ignore[attr-defined]
-    if isinstance(obj, singledispatchmethod):
-        return _dispatching, (singledispatchmethod, obj.func, dict(obj.dispatcher.registry))
-    if isinstance(obj, cached_property):
-        return cached_property, (obj.func,), {"attrname": obj.attrname}
-    return None
-
-
-_SINGLEDISPATCH_WRAPPER_CODE = singledispatch(len).__code__  # type: ignore[attr-defined]
-
-
-def _cached(function: Callable[..., Any], parameters: dict[str, Any]) -> Any:
-    return lru_cache(**parameters)(function)
-
-
-def _dispatching(decorator: Any, function: Callable[..., Any], registry: dict[type, Callable[..., Any]]) -> Any:
-    dispatcher = decorator(function)
-    for kind, implementation in registry.items():
-        dispatcher.register(kind, implementation)
-    return dispatcher
+        return super().reducer_override(obj)
 
 
 def load(data: bytes) -> Any:
@@ -200,7 +146,7 @@ def local_modules(value: Any) -> list[ModuleType]:
             module = sys.modules.get(reference.value.__module__ or "")
             if module is not None and is_local(module):
                 modules[module] = None
-        if isinstance(reference.value, FunctionType) and _is_pickled_by_value(reference.value):
+        if isinstance(reference.value, FunctionType) and is_pickled_by_value(reference.value):
             modules |= dict.fromkeys(imported_inside(reference.value.__code__))
     return list(modules)
 
@@ -252,17 +198,35 @@ def code_in(value: Any) -> Iterator[CodeType]:
             yield reference.value.__code__
 
 
+def is_sentinel(value: Any) -> bool:
+    """Return whether a reachable value must keep its identity when a node's state is copied.
+
+    Code may compare such a constant with `is`. Examples are `NOBODY = object()` and `LEADER = Role("leader")`.
+    """
+    if isinstance(value, (type, Enum, FunctionType, tuple, frozenset, *MUTABLE, *IMMUTABLE)):
+        return False
+    if type(value) is object:
+        return True
+    is_empty = has_identity(value) and getattr(value, "__dict__", None) == {}
+    return is_empty or (is_pickled_by_value(type(value)) and _is_ordinary_class(type(value)))
+
+
+def _is_ordinary_class(cls: type) -> bool:
+    """Return whether a class is neither a message type nor one of the interpreter's, which are not importable."""
+    return cls.__module__ not in sys.stdlib_module_names and not hasattr(cls, "__ds101_value__")
+
+
 def _reached_from(obj: Any) -> Iterator[Reference]:
     if isinstance(obj, tuple | list):
         yield from map(Reference, obj)
     elif isinstance(obj, dict):
         yield from map(Reference, obj.values())
-    elif isinstance(obj, type) and _is_pickled_by_value(obj):
+    elif isinstance(obj, type) and is_pickled_by_value(obj):
         yield from map(Reference, obj.__mro__[1:])
         yield from (
             Reference(_unwrap(member)) for _, member in sorted(vars(obj).items()) if not isinstance(member, type(None))
         )
-    elif isinstance(obj, FunctionType) and _is_pickled_by_value(obj):
+    elif isinstance(obj, FunctionType) and is_pickled_by_value(obj):
         names = names_used_by(obj.__code__)
         for name in sorted(global_names(obj.__code__) & obj.__globals__.keys()):
             if isinstance(obj.__globals__[name], ModuleType):
@@ -273,11 +237,11 @@ def _reached_from(obj: Any) -> Iterator[Reference]:
             yield from map(Reference, _used_members(module, names))
         yield from (Reference(cell.cell_contents) for cell in obj.__closure__ or () if _is_filled(cell))
         yield from map(Reference, (obj.__defaults__ or (), obj.__kwdefaults__ or {}))
-    elif isinstance(obj, _lru_cache_wrapper) and _is_pickled_by_value(obj):
+    elif isinstance(obj, _lru_cache_wrapper) and is_pickled_by_value(obj):
         yield Reference(obj.__wrapped__)
     elif isinstance(obj, partial):
         yield from map(Reference, (obj.func, obj.args, obj.keywords))
-    elif not isinstance(obj, type | FunctionType) and _is_pickled_by_value(type(obj)):  # An instance of a user class.
+    elif not isinstance(obj, type | FunctionType) and is_pickled_by_value(type(obj)):  # An instance of a user class.
         yield from map(Reference, (type(obj), getattr(obj, "__dict__", {})))
 
 
@@ -289,21 +253,6 @@ def _used_members(module: ModuleType, names: set[str]) -> Iterator[Any]:
             yield from _used_members(member, names - {name})
         else:
             yield member
-
-
-def _is_pickled_by_value(obj: Any) -> bool:
-    """Return whether a class or function is pickled by value, along with everything that it refers to.
-
-    The code of a registered course package is importable, but it is treated the same way so that `walk` follows it.
-    """
-    name = obj.__module__ or ""
-    module = sys.modules.get(name)
-    if module is None or name == "__main__" or is_course_module(name) or is_local(module):
-        return True
-    importable: Any = module
-    for part in getattr(obj, "__qualname__", "").split("."):  # An `lru_cache` around a `partial` has no name.
-        importable = getattr(importable, part, None)
-    return importable is not obj  # Anything defined in a function, a doctest or a console cannot be imported.
 
 
 def _unwrap(member: Any) -> Any:

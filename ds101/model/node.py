@@ -26,7 +26,7 @@ from typing import Any, ClassVar, Protocol, TypeVar
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer
 from ds101.model.node_validation import RESERVED_NAMES, check_member, check_signature
-from ds101.model.state import IMMUTABLE, check_copyable, find_alias
+from ds101.model.state import IMMUTABLE, check_copyable, find_alias, own_slots
 from ds101.model.storage import Storage
 from ds101.units import Seconds
 
@@ -100,6 +100,7 @@ class Node:
             return  # The class was unpickled, so it has already been checked in the process that defined it.
         for name, member in vars(cls).items():
             check_member(cls, name, member)
+        _remove_slots(cls)
         cls.__ds101_handlers__ = _handlers_by_event(cls)
 
     def __init__(self, context: Context | None = None) -> None:
@@ -263,6 +264,15 @@ def handler_for(cls: type[Node], event: type) -> str | None:
         if base in cls.__ds101_handlers__:
             return cls.__ds101_handlers__[base]
     return None
+
+
+def _remove_slots(cls: type[Node]) -> None:
+    """Make a node keep all of its attributes in its `__dict__`, where the runtimes look for its state."""
+    slots = [name for name in own_slots(cls) if name not in vars(cls).get("__ds101_private__", ())]
+    for name in slots:
+        delattr(cls, name)
+    if slots:
+        delattr(cls, "__slots__")
 
 
 def _handlers_by_event(cls: type[Node]) -> dict[type, str]:

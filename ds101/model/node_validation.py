@@ -12,7 +12,6 @@ from ds101.errors import Mistake
 from ds101.model.annotations import signature_of
 from ds101.model.messages import Timer
 from ds101.model.source_location import format_line_of
-from ds101.model.state import MUTABLE
 
 RESERVED_NAMES = frozenset(
     {"id", "peers", "random", "storage", "send", "broadcast", "set_timer", "cancel_timer", "now", "log"}
@@ -72,31 +71,18 @@ def check_member(cls: type, name: str, member: Any) -> None:
         )
     if name in RESERVED_NAMES:
         raise Mistake(f"{cls.__name__}.{name} hides the built-in Node.{name}. Use another name.")
-    check_not_shared(cls, name, member, "start(self)")
+    check_no_global_assignment(cls, member)
     if name == "start" and isinstance(member, FunctionType):
         _check_start(cls, member)
 
 
-def check_not_shared(cls: type, name: str, member: Any, initializer: str) -> None:
-    """Raise `Mistake` if a class member would let nodes share memory.
-
-    Args:
-        cls: The class that is being checked.
-        name: The member's name.
-        member: The method or class attribute.
-        initializer: The method in which the error message tells the user to create the state instead.
-    """
-    if isinstance(member, MUTABLE) and not name.startswith("__"):  # Skip special attributes such as `__annotations__`.
-        kind = type(member).__name__
-        raise Mistake(
-            f"{cls.__name__}.{name} is a {kind} that all nodes in a process would share. "
-            f"Assign `self.{name} = ...` in {initializer}, or make it a tuple if it is a setting."
-        )
+def check_no_global_assignment(cls: type, member: Any) -> None:
+    """Raise `Mistake` if a class member is a method that assigns to a global, which nodes would share."""
     if isinstance(member, FunctionType):
-        _check_no_global_assignment(cls, member.__code__)
+        _check_code(cls, member.__code__)
 
 
-def _check_no_global_assignment(cls: type, code: CodeType) -> None:
+def _check_code(cls: type, code: CodeType) -> None:
     for instruction in dis.get_instructions(code):
         if instruction.opname in ("STORE_GLOBAL", "DELETE_GLOBAL"):
             name = instruction.argval
@@ -106,4 +92,4 @@ def _check_no_global_assignment(cls: type, code: CodeType) -> None:
             )
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            _check_no_global_assignment(cls, constant)
+            _check_code(cls, constant)

@@ -1,6 +1,7 @@
-"""A cloudpickle pickler that keeps each function's filename, so errors in other processes name the cell and line.
+"""A cloudpickle pickler under which a class or function behaves in another process as it does in its notebook.
 
-cloudpickle 3.1.3 replaces the filename with `<dynamic-code>`, so that equal functions pickle to equal bytes.
+It also keeps each function's filename, so errors in other processes name the cell and line. cloudpickle 3.1.3 replaces
+the filename with `<dynamic-code>`, so that equal functions pickle to equal bytes.
 
 >>> def greet(): return "hello"
 >>> cloudpickle.loads(dumps(greet)).__code__.co_filename == greet.__code__.co_filename
@@ -10,10 +11,23 @@ True
 from __future__ import annotations
 
 import io
+import sys
 import typing
-from functools import partial, reduce
+from collections.abc import Callable
+from dataclasses import MISSING
+from enum import Enum
+from functools import (
+    _lru_cache_wrapper,
+    cached_property,
+    lru_cache,
+    partial,
+    reduce,
+    singledispatch,
+    singledispatchmethod,
+)
 from inspect import signature
 from operator import or_
+from struct import Struct
 from types import CodeType, FunctionType
 from typing import Any, ForwardRef, NewType, ParamSpec, TypeVarTuple
 from weakref import WeakKeyDictionary
@@ -21,20 +35,24 @@ from weakref import WeakKeyDictionary
 import cloudpickle
 from cloudpickle.cloudpickle import (
     _DYNAMIC_CLASS_TRACKER_BY_ID,
+    _class_setstate,
     _get_or_create_tracker_id,
-    _lookup_module_and_qualname,
     _should_pickle_by_reference,
 )
 
 from ds101.model.annotations import LAZY_ANNOTATIONS, evaluate_annotations
+from ds101.model.course_packages import is_course_module
+from ds101.model.module_names import is_local
+from ds101.model.state import own_slots
 
+CACHES = {"__msgspec_cache__", "__ds101_kinds__", "__slotnames__"}  # These are rebuilt on demand.
 _CODE = (type, FunctionType, CodeType, ForwardRef)  # The only types that need `reducer_override`.
 _FILENAME = list(signature(CodeType).parameters).index("filename")
 _TypeAliasType: Any = getattr(typing, "TypeAliasType", NewType)  # The `type` statement is new in Python 3.12.
 TYPING_CONSTRUCTS = (NewType, ParamSpec, TypeVarTuple, _TypeAliasType)
 
 
-def reduce_typing_construct(construct: Any) -> Any:
+def _reduce_typing_construct(construct: Any) -> Any:
     """Return how to rebuild one of the `TYPING_CONSTRUCTS`, which pickle would only refer to by name."""
     if isinstance(construct, NewType):
         return NewType, (construct.__name__, construct.__supertype__)
@@ -52,11 +70,97 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
             return make, (*arguments[:_FILENAME], obj.co_filename, *arguments[_FILENAME + 1 :])
         if isinstance(obj, ForwardRef):  # By default, it would be pickled with all the globals of its module.
             return ForwardRef, (obj.__forward_arg__,)
-        if isinstance(obj, TYPING_CONSTRUCTS) and _lookup_module_and_qualname(obj, obj.__name__) is None:
-            return reduce_typing_construct(obj)
+        if isinstance(obj, TYPING_CONSTRUCTS) and is_pickled_by_value(obj):
+            return _reduce_typing_construct(obj)
+        if obj is MISSING:  # `dataclasses` compares defaults with this object by identity.
+            return "MISSING"
+        if isinstance(obj, Struct):
+            return Struct, (obj.format,)
         if LAZY_ANNOTATIONS and isinstance(obj, type | FunctionType) and not _should_pickle_by_reference(obj):
             evaluate_annotations(obj)
-        return super().reducer_override(obj)
+        reduced = _reduce_decorated(obj) or super().reducer_override(obj)
+        if isinstance(reduced, tuple) and reduced[-1] is _class_setstate:
+            _complete_definition(obj, reduced)
+        return reduced
+
+
+def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
+    """Add what cloudpickle leaves out of a class: its slots, and the attributes of an enum's members.
+
+    The caches are removed from cloudpickle's copy of the class dictionary. Deleting them from the class itself would
+    race with other threads that use or pickle it.
+    """
+    _, arguments, (attributes, unused_state), *_ = reduced
+    for name in CACHES:
+        attributes.pop(name, None)
+    if issubclass(cls, Enum):
+        unused_state["members"] = _MemberAttributes(cls)
+    elif "__slots__" in vars(cls) and not issubclass(cls, tuple):
+        special = [name for name in ("__dict__", "__weakref__") if name in vars(cls)]
+        slots = own_slots(cls)
+        namespace = arguments[3]  # The class body, from which the class is created before its attributes are set.
+        namespace["__slots__"] = (*slots, *special)
+        for name in slots:
+            attributes.pop(name, None)
+
+
+class _MemberAttributes:
+    """An object that, when it is unpickled, gives an enum's members the attributes that `__init__` assigned."""
+
+    def __init__(self, cls: type[Enum]) -> None:
+        self.cls = cls
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        attributes = {member.name: vars(member) for member in self.cls}
+        return _set_member_attributes, (self.cls, attributes)
+
+
+def _set_member_attributes(cls: type[Enum], attributes: dict[str, dict[str, Any]]) -> None:
+    for name, values in attributes.items():
+        for attribute, value in values.items():
+            vars(cls[name]).setdefault(attribute, value)
+
+
+def _reduce_decorated(obj: Any) -> Any:
+    """Return how to reapply a functools decorator, whose caches, locks and weak references cannot be pickled."""
+    if isinstance(obj, _lru_cache_wrapper) and is_pickled_by_value(obj):
+        return _cached, (obj.__wrapped__, obj.cache_parameters())
+    if isinstance(obj, FunctionType) and obj.__code__ is _SINGLEDISPATCH_WRAPPER_CODE and is_pickled_by_value(obj):
+        return _dispatching, (singledispatch, obj.__wrapped__, dict(obj.registry))  # type: ignore[attr-defined]
+    if isinstance(obj, singledispatchmethod):
+        return _dispatching, (singledispatchmethod, obj.func, dict(obj.dispatcher.registry))
+    if isinstance(obj, cached_property):
+        return cached_property, (obj.func,), {"attrname": obj.attrname}
+    return None
+
+
+_SINGLEDISPATCH_WRAPPER_CODE = singledispatch(len).__code__  # type: ignore[attr-defined]
+
+
+def _cached(function: Callable[..., Any], parameters: dict[str, Any]) -> Any:
+    return lru_cache(**parameters)(function)
+
+
+def _dispatching(decorator: Any, function: Callable[..., Any], registry: dict[type, Callable[..., Any]]) -> Any:
+    dispatcher = decorator(function)
+    for kind, implementation in registry.items():
+        dispatcher.register(kind, implementation)
+    return dispatcher
+
+
+def is_pickled_by_value(obj: Any) -> bool:
+    """Return whether a class or function is pickled by value, along with everything that it refers to.
+
+    The code of a registered course package is importable, but it is treated the same way so that `walk` follows it.
+    """
+    name = obj.__module__ or ""
+    module = sys.modules.get(name)
+    if module is None or name == "__main__" or is_course_module(name) or is_local(module):
+        return True
+    importable: Any = module
+    for part in getattr(obj, "__qualname__", "").split("."):  # An `lru_cache` around a `partial` has no name.
+        importable = getattr(importable, part, None)
+    return importable is not obj  # Anything defined in a function, a doctest or a console cannot be imported.
 
 
 class _ValuePickler(Pickler):

@@ -12,8 +12,9 @@ import re
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterator, Mapping
 from enum import Enum
+from random import Random
 from threading import Thread
-from types import FunctionType, GeneratorType, LambdaType, MethodType, ModuleType
+from types import FunctionType, GeneratorType, LambdaType, MemberDescriptorType, MethodType, ModuleType
 from typing import Any, TypeGuard
 
 from ds101.errors import Mistake
@@ -21,7 +22,7 @@ from ds101.errors import Mistake
 IMMUTABLE = frozenset({type(None), bool, int, float, str, bytes})
 MUTABLE = (list, dict, set, bytearray, deque)
 _CONTAINERS = (*MUTABLE, tuple, frozenset)
-_SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type)
+_SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
 _CODE = (FunctionType, LambdaType, MethodType, GeneratorType, ModuleType)
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
 
@@ -68,7 +69,7 @@ def _first_uncopyable(value: Any) -> Any:
         elif not isinstance(obj, _SIMPLE):
             if _is_uncopyable(obj):
                 return obj
-            if hasattr(obj, "__dict__") and not isinstance(obj, (*_CONTAINERS, Mapping)):
+            if hasattr(obj, "__dict__") and not isinstance(obj, (*_CONTAINERS, Mapping)) and not _slots_of(kind):
                 records.add(kind)
             stack += _parts(obj)
     return None
@@ -101,12 +102,10 @@ def is_self_contained(function: Any) -> TypeGuard[FunctionType]:
     )
 
 
-def is_sentinel(value: Any) -> bool:
-    """Return whether an object has only an identity, like `NOBODY = object()`, which code compares with `is`."""
+def has_identity(value: Any) -> bool:
+    """Return whether a value equals only itself."""
     equals: Any = type(value).__eq__
-    if equals is not object.__eq__ or isinstance(value, (type, *_CODE)):
-        return False
-    return type(value) is object or getattr(value, "__dict__", None) == {}
+    return equals is object.__eq__
 
 
 def _is_node(obj: Any) -> bool:
@@ -114,7 +113,7 @@ def _is_node(obj: Any) -> bool:
 
 
 def _is_known(obj: Any) -> bool:
-    if isinstance(obj, (*_SIMPLE, *_CONTAINERS)) or hasattr(obj, "__dict__"):
+    if isinstance(obj, (*_SIMPLE, *_CONTAINERS)) or hasattr(obj, "__dict__") or hasattr(obj, "__slots__"):
         return not hasattr(type(obj), "fileno") and not isinstance(obj, Thread)
     try:
         pickle.dumps(obj)
@@ -130,6 +129,18 @@ def _parts(obj: Any) -> Iterator[Any]:
     elif isinstance(obj, (list, tuple, set, frozenset, deque)):
         yield from obj
     yield from getattr(obj, "__dict__", {}).values()
+    yield from (getattr(obj, name, None) for name in _slots_of(type(obj)))
+
+
+def _slots_of(kind: type) -> list[str]:
+    return [name for base in kind.__mro__ for name in own_slots(base)]
+
+
+def own_slots(cls: type) -> list[str]:
+    """Return the attribute names that a class's own `__slots__` created, with private names mangled."""
+    if "__slots__" not in vars(cls):
+        return []
+    return [name for name, member in vars(cls).items() if isinstance(member, MemberDescriptorType)]
 
 
 def find_alias(attributes: Mapping[str, Any], name: str, value: Any) -> str | None:

@@ -1,4 +1,4 @@
-"""Finding the message types and globals that a node uses, by following its handlers, code and message fields."""
+"""Finding the message types and sentinels that a node uses, by following its handlers, code and message fields."""
 
 from __future__ import annotations
 
@@ -7,13 +7,11 @@ from types import FunctionType, ModuleType
 from typing import Any, get_args
 
 from ds101.model.code_names import global_names
-from ds101.model.code_transfer import Reference, names_used_by, walk
-from ds101.model.frozen import freeze
+from ds101.model.code_transfer import Reference, is_sentinel, names_used_by, walk
 from ds101.model.messages import Message, Timer, TypeRegistry, with_subclasses
 from ds101.model.node import Node
 from ds101.model.node_validation import check_member
 from ds101.model.records import field_types, is_record
-from ds101.model.state import is_sentinel
 
 
 def discover_types(*classes: type[Node]) -> TypeRegistry:
@@ -81,27 +79,3 @@ def _parts_of(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Iterator[Any]
 def sentinels_in(*classes: type[Node]) -> list[Any]:
     """Return the sentinel objects that the nodes' code can reach."""
     return [reference.value for reference in walk(list(classes)) if is_sentinel(reference.value)]
-
-
-def freeze_globals(reached: Iterable[Reference]) -> None:
-    """Replace the lists, dicts and sets among the reachable globals with read-only copies."""
-    for reference in _mutable(reached):
-        reference.function.__globals__[reference.name] = freeze(reference.value, global_change_message(reference.name))
-
-
-def mutable_globals(reached: Iterable[Reference]) -> dict[str, Any]:
-    """Return the lists, dicts and sets among the reachable globals, by name."""
-    return {reference.name: reference.value for reference in _mutable(reached)}
-
-
-def global_change_message(name: str) -> str:
-    """Return the error message for a node that modifies a global."""
-    return f"A node can't change the global {name!r}, because nodes share no memory. Keep mutable state in self."
-
-
-def _mutable(reached: Iterable[Reference]) -> list[Reference]:
-    return [
-        reference
-        for reference in reached
-        if reference.function is not None and isinstance(reference.value, list | dict | set)
-    ]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from copy import deepcopy
 from functools import wraps
 from math import inf
 from threading import RLock
@@ -17,10 +16,11 @@ from ds101.errors import ClosedError, MessageStorm, Mistake, TooMuchSentError
 from ds101.event import Event
 from ds101.history import Operation
 from ds101.model.code_transfer import dump, load, walk
+from ds101.model.constants import Constants
 from ds101.model.messages import Message, TypeRegistry
 from ds101.model.node import Node, attributes_to_copy
 from ds101.model.state import copy_error
-from ds101.model.type_discovery import global_change_message, mutable_globals, types_among
+from ds101.model.type_discovery import types_among
 from ds101.simulation.event_buffer import EventBuffer
 from ds101.simulation.event_queue import FOREVER, ZeroDelayLoop
 from ds101.simulation.journal import Input, Journal, Position, Request
@@ -88,7 +88,7 @@ class SimulatedEngine:
         self.closed = False
         self._numbers: dict[str, int] = {}
         self._fault_numbers = itertools.count(1)
-        self._globals = mutable_globals(reachable)
+        self._constants = Constants(reachable)
         self.max_events: float = inf  # Exceeding either of these limits counts as a message storm.
         self.max_bytes: float = inf
         self.journal = Journal()
@@ -385,12 +385,10 @@ class SimulatedEngine:
 
     @contextmanager
     def _unchanged_globals(self) -> Iterator[None]:
-        """Raise `Mistake` if a handler modifies a global. On real processes, only one node would see the change."""
-        before = {name: deepcopy(value) for name, value in self._globals.items()}
+        """Raise `Mistake` if a handler modifies a constant. On real processes, only one node would see the change."""
+        self._constants.record()
         yield
-        for name, value in self._globals.items():
-            if value != before[name]:
-                raise Mistake(global_change_message(name))
+        self._constants.check()
 
     def close(self) -> None:
         self.closed = True

@@ -42,10 +42,12 @@ class CurrentHandler:
     Attributes:
         node: The name of the handler's node.
         perturbed: Whether this is a second run with sets and dicts in a different order, which checks for determinism.
+        keeps_order: Whether the order of a dict is part of a node's state. Only the model checker may ignore it.
     """
 
     node = ""
     perturbed = False
+    keeps_order = True
 
 
 current_handler = CurrentHandler()

@@ -103,8 +103,14 @@ def test_a_clock_with_shared_mutable_state_is_reported() -> None:
     class LamportClock:
         times: ClassVar[list[int]] = []
 
+        def tick(self, *_: int) -> int:
+            self.times.append(len(self.times) + 1)
+            return self.times[-1]
+
+        send = receive = tick
+
     report = judge("lab05", LamportClock, worlds=frozenset({"simulation"}))
-    assert "LamportClock.times is a list that all nodes in a process would share. Assign `self.times" in report.text()
+    assert "A node can't change LamportClock.times, because all nodes in a process would share" in report.text()
 
 
 # The test nodes and the trials

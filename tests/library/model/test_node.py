@@ -326,16 +326,6 @@ def test_a_method_cannot_hide_a_built_in_member(name):
     assert error == f"Wrong.{name} hides the built-in Node.{name}. Use another name."
 
 
-@pytest.mark.parametrize("value", [[], {}, set(), deque(), bytearray()])
-def test_a_mutable_class_attribute_is_rejected(value):
-    error = error_from(lambda: type("Wrong", (Node,), {"log_so_far": value}))
-    kind = type(value).__name__
-    assert error == (
-        f"Wrong.log_so_far is a {kind} that all nodes in a process would share. "
-        "Assign `self.log_so_far = ...` in start(self), or make it a tuple if it is a setting."
-    )
-
-
 def test_a_property_of_a_node_can_be_set(context):
     class Lamp(Node):
         @property

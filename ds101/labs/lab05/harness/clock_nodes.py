@@ -12,7 +12,7 @@ from ds101.errors import Mistake
 from ds101.labs.isolated_call import Returned
 from ds101.labs.lab05.harness.base_node import EventNode, Letter, Vector, format_stamp
 from ds101.model.node import on
-from ds101.model.node_validation import check_not_shared
+from ds101.model.node_validation import check_no_global_assignment
 
 ALIASING_RULE = "The caller keeps these vectors, so return a copy and do not change the argument of receive."
 PROBE_TIMEOUT = 10.0  # seconds
@@ -24,8 +24,8 @@ class ClockNode(EventNode):
     CLOCK: ClassVar[type]
 
     def start(self) -> None:
-        for name, member in vars(self.CLOCK).items():
-            check_not_shared(self.CLOCK, name, member, "__init__")
+        for member in vars(self.CLOCK).values():
+            check_no_global_assignment(self.CLOCK, member)
         super().start()
 
     @on(Letter)

@@ -1,0 +1,243 @@
+"""A notebook, `ds101 check` and the sandboxed judge run a solution in the same way, and give it the same score."""
+
+import ast
+import os
+import subprocess
+import sys
+from contextlib import contextmanager
+
+import nbformat
+import pytest
+from generated_programs import PROGRAMS_FOR_ALL_FEATURES, behavior, program
+from kernels import Notebook
+from paths import SUPPORT
+
+from autograder.jobs import Limits, Question
+from autograder.judge import connection_cache, evasion_check
+from autograder.judge.incarnation import memory
+from autograder.judge.sandbox_pool import SandboxPool
+from autograder.judge.scoring import judge_question
+from autograder.judge.solution import make_stubs, read_solution
+from autograder.mutants import parts_of
+from ds101 import Simulation
+from ds101.labs import judge
+from ds101.labs.export_solution import MIME, serialize_solution
+from ds101.labs.lab06 import Read, Write
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.timeout(1800)]
+
+STORE_POINTS = 5
+STORE_QUESTION = Question("check", "lab06", ("Store",), STORE_POINTS, 1, 1)
+LOAD_AND_RUN = """
+import sys
+from pathlib import Path
+from generated_programs import behavior
+from ds101.labs.submission import loading
+
+with loading(Path(sys.argv[1]), "lab06") as loader:
+    tasks = loader.tasks()
+    print(behavior(next(tasks).parts["Store"]))
+    assert not loader.errors, loader.errors
+"""
+
+
+@pytest.fixture(autouse=True)
+def few_fresh_processes(bubblewrap, monkeypatch):
+    """Start fewer of the processes that expose hidden state. These programs have none, and are slow to load."""
+    monkeypatch.setattr(connection_cache, "INITIAL_FRESH_RERUNS", 1)
+    monkeypatch.setattr(evasion_check, "ALWAYS_FRESH", 2)
+
+
+@contextmanager
+def notebook_with(cells, folder, hash_seed):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PYTHONHASHSEED", str(hash_seed))
+        patch.setenv("PYTHONPATH", str(SUPPORT))
+        notebook = Notebook(folder / "kernel")
+    try:
+        for cell in cells:
+            notebook.run(cell)
+        yield notebook
+    finally:
+        notebook.close()
+
+
+def value_of(expression, notebook):
+    return ast.literal_eval(notebook.run(f"print(repr({expression}))").stdout)
+
+
+def exported_from(notebook):
+    notebook.run("from ds101.labs.export_solution import serialize_solution")
+    return read_solution({MIME: value_of("serialize_solution({'Store': Store})", notebook)})
+
+
+def python(*arguments, hash_seed):
+    environment = os.environ | {"PYTHONHASHSEED": str(hash_seed), "PYTHONPATH": str(SUPPORT)}
+    process = subprocess.run([sys.executable, *arguments], env=environment, capture_output=True, text=True)
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
+
+
+def saved(cells, folder):
+    path = folder / "solution.ipynb"
+    nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells]), path)
+    return path
+
+
+@contextmanager
+def stub_of(solution, lab, part):
+    memory.begin()
+    evasion_check.evasion.begin(0)
+    with SandboxPool(lab, {"check": solution}, Limits()) as pool:
+        yield make_stubs(lab, pool.endpoints("check"), (part,))[part]
+
+
+def points_from_each_path(cells, folder, hash_seed):
+    """Return the points of lab06's `Store` in a notebook, from `ds101 check` and from the judge."""
+    with notebook_with(cells, folder, hash_seed) as notebook:
+        in_notebook = int(notebook.run("check('lab06', Store)").result)
+        solution = exported_from(notebook)
+    report = python("-m", "ds101", "check", "lab06", saved(cells, folder), hash_seed=hash_seed + 1)
+    grade = judge_question(STORE_QUESTION, solution, Limits())
+    assert not grade.reason
+    return in_notebook, int(report.split()[1]), grade.points
+
+
+@pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_FEATURES))
+def test_a_generated_program_has_the_same_traces_and_states_on_each_path(position, tmp_path, count):
+    for seed in range(position, count(1, 10) * PROGRAMS_FOR_ALL_FEATURES, PROGRAMS_FOR_ALL_FEATURES):
+        cells, folder = program(seed), tmp_path / str(seed)
+        with notebook_with([*cells, "from generated_programs import behavior"], folder, 1 + 2 * seed) as notebook:
+            expected, solution = value_of("behavior(Store)", notebook), exported_from(notebook)
+        assert expected[-2] is None
+        loaded = python("-c", LOAD_AND_RUN, saved(cells, folder), hash_seed=2 + 2 * seed)
+        assert ast.literal_eval(loaded) == expected, f"seed {seed}"
+        with stub_of(solution, "lab06", "Store") as store:
+            assert behavior(store) == expected, f"seed {seed}"
+        assert not evasion_check.evasion.difference
+
+
+def test_a_generated_program_gets_full_points_on_each_path(tmp_path, count):
+    for seed in range(count(1, 3 * PROGRAMS_FOR_ALL_FEATURES)):
+        assert points_from_each_path(program(seed), tmp_path / str(seed), seed + 1) == (STORE_POINTS,) * 3
+
+
+ANY_ELEMENT = """
+from ds101 import on
+from ds101.labs import check
+from ds101.labs.lab06 import Read, Refused, Server, Text, Write, Written
+
+class Store(Server):
+    '''Keeps the text under an arbitrary element of a set, whose order differs from process to process.'''
+
+    def start(self):
+        self.slots = {f"slot {number}" for number in range(30)} - {f"slot {number}" for number in range(9, 30)}
+
+    @on(Write)
+    def write(self, request, holder):
+        if request.token < self.storage.get("state", (0,))[0]:
+            return self.send(holder, Refused(request.client))
+        self.storage["state"] = (request.token, {next(iter(self.slots)): request.text})
+        self.send(holder, Written(request.client))
+
+    @on(Read)
+    def read(self, request, client):
+        _, texts = self.storage.get("state", (0, {}))
+        self.send(client, Text("".join(texts.values())))
+"""
+
+
+def test_the_order_of_a_set_of_strings_costs_no_points(tmp_path, count):
+    for hash_seed in range(1, count(2, 20), 2):
+        assert points_from_each_path([ANY_ELEMENT], tmp_path / str(hash_seed), hash_seed) == (STORE_POINTS,) * 3
+
+
+def export(source, lab):
+    (part,) = parts_of(lab, source, f"{lab} example")
+    return part, read_solution({MIME: serialize_solution({part.__name__: part})})
+
+
+UNCHANGED_SET = """
+from ds101 import on
+from ds101.labs.lab06 import Read, Server, Text, Write, Written
+
+class Store(Server):
+    def start(self):
+        self.names = {f"name {number}" for number in range(200)}
+        for number in range(6, 200):
+            self.names.discard(f"name {number}")
+        self.order = list(self.names)
+
+    @on(Write)
+    def write(self, request, holder):
+        self.send(holder, Written(request.client))
+
+    @on(Read)
+    def read(self, request, client):
+        self.send(client, Text(str(list(self.names) == self.order)))
+"""
+
+
+def test_a_set_that_is_not_modified_keeps_its_order_in_a_sandbox():
+    _, solution = export(UNCHANGED_SET, "lab06")
+    with stub_of(solution, "lab06", "Store") as store:
+        with Simulation(store, n=1) as world:  # This run offers the cache the outcome of `start`.
+            world.call("n1", Write("text", 1, "ada"))
+        with Simulation(store, n=1) as world:
+            assert world.call("n1", Read()).text == "True"
+
+
+STORED_DICT = """
+from ds101 import on
+from ds101.labs.lab06 import Read, Refused, Server, Text, Write, Written
+
+class Store(Server):
+    @on(Write)
+    def write(self, request, holder):
+        token, _ = self.storage.get("state", {"token": 0, "text": ""}).values()
+        if request.token < token:
+            return self.send(holder, Refused(request.client))
+        self.storage["state"] = {"token": request.token, "text": request.text}
+        self.send(holder, Written(request.client))
+
+    @on(Read)
+    def read(self, request, client):
+        _, text = self.storage.get("state", {"token": 0, "text": ""}).values()
+        self.send(client, Text(text))
+"""
+
+
+def test_a_stored_dict_keeps_its_order_in_every_runtime():
+    store, solution = export(STORED_DICT, "lab06")
+    assert judge("lab06", store).points == STORE_POINTS
+    assert judge_question(STORE_QUESTION, solution, Limits()).points == STORE_POINTS
+
+
+ORDERED_CLOCK = """
+class LamportClock:
+    STEPS = {"local": 1}
+
+    def __init__(self):
+        self.state = {"time": 0, "events": 0}
+
+    def tick(self):
+        time, events = self.state.values()
+        self.state = {"time": time + self.STEPS["local"], "events": events + 1}
+        return self.state["time"]
+
+    send = tick
+
+    def receive(self, stamp):
+        self.state["time"] = max(self.state["time"], stamp)
+        return self.tick()
+"""
+
+
+@pytest.mark.parametrize(("statement", "points"), [("pass", 4), ("self.STEPS['local'] += 1", 0)])
+def test_an_object_inside_a_node_follows_the_same_rules_in_the_judge(statement, points):
+    source = ORDERED_CLOCK.replace("        time, events =", f"        {statement}\n        time, events =")
+    clock, solution = export(source, "lab05")
+    assert judge("lab05", clock).points == points
+    grade = judge_question(Question("check", "lab05", ("LamportClock",), 4, 1, 1), solution, Limits())
+    assert grade.points == points
+    assert ("A node can't change LamportClock.STEPS" in grade.text) == (points == 0)
