@@ -45,7 +45,8 @@ def unused_dates(session: Session, deadlines: Deadlines, lab: str = "") -> Itera
             )
         for submission in assignment.submissions:
             student, rule = submission.student_id, deadlines.rule(name, submission.student_id)
-            if submission.extension and _is_edited(session, submission, "extension", rule and rule.extension):
+            extension = rule.extension if rule else None
+            if submission.extension and _is_edited(session, submission, "extension", extension):
                 yield (
                     f"{name}: {student} has an extension of {submission.extension} in nbgrader's gradebook, but it is "
                     f"not used. Give {student} the same extension in {FILE}, or remove it from the gradebook."

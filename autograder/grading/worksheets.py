@@ -63,7 +63,7 @@ def apply_submission_times(directory: Directory, labs: Container[str] | None = N
             row = by_student.get((upload.lab, upload.owners[0]))
         return (row.submitted, "") if row and row.submitted and upload.system == MOODLE else None
 
-    times = {upload: time for upload in directory.uploads if (time := time_of(upload))}
+    times = {upload: stated for upload in directory.uploads if (stated := time_of(upload))}
     if not times:
         return []
     deadlines = read_deadlines(directory.course)
