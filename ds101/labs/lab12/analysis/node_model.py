@@ -234,6 +234,6 @@ class NodeModel:
         self.may_reset_at, self.timeout_rule = event.at + self.interval, Rule.TIMES_OUT_AFTER_LEADING
         self.owed.pop(("Heartbeat", event.dst), None)
         recent = event.at + self.interval - self.shortest + TIMER_TOLERANCE
-        if 1 + sum(at > recent for at in self.replied_at.values()) >= self.majority:
+        if term >= self.max_term and 1 + sum(at > recent for at in self.replied_at.values()) >= self.majority:
             problem = f"was the leader of term {term}, but it sent {{}} no heartbeat for a minimum election timeout."
             self._owe("Heartbeat", [event.dst], event.at, Rule.KEEPS_LEADING, f"{problem} {STEP_DOWN_RULE}")

@@ -1,0 +1,218 @@
+"""Labs 12 and 13 accept a standard extension of Raft or name the rule against it, and no extension hides a bug."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import islice
+from random import Random
+from typing import Any
+
+import pytest
+
+from autograder.mutants import Mutant, mutants_of
+from autograder.mutants.lab12 import extensions as lab12
+from autograder.mutants.lab12.extensions import after_task
+from autograder.mutants.lab13 import extensions as lab13
+from ds101 import Simulation
+from ds101.checks.result import CheckResult
+from ds101.labs import judge
+from ds101.labs.lab13 import LAB, Reply, Request, ask
+from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer, with_expiry
+from ds101.labs.lab13.stages import GROWTH, LEADER, STORE_TAKEOVER, VOTER
+from ds101.labs.specification import find_lab
+from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.trial_runner import check_run
+from ds101.verdict import Verdict
+
+Edits = dict[str, str]
+STICKY = ["PRE_VOTE_WITH_CLOCK", "PRE_VOTE_AND_CHECK_QUORUM", "CHECK_QUORUM_WITH_CLOCK"]
+
+
+def parts_with(lab: str, edits: Edits) -> dict[str, Any]:
+    return {part.__name__: part for part in Mutant(lab, "extended", "", edits, frozenset()).parts()}
+
+
+def bug(lab: str, name: str) -> Edits:
+    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
+    return dict(mutant.edits)
+
+
+def changed(edits: Edits, old: str, new: str) -> Edits:
+    assert sum(source.count(old) for source in edits.values()) == 1
+    return {cell: source.replace(old, new) for cell, source in edits.items()}
+
+
+def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
+    """Return the first violation of a property in its simulated stages, without the cost of shrinking it."""
+    (prop,) = (prop for prop in find_lab(lab).properties if prop.display_name == name)
+    parts = parts_with(lab, edits)
+    stages = [stage for stage in prop.data["worlds"] if stage.kind == "simulation"]
+    for stage in sorted(stages, key=lambda stage: stage not in (VOTER, LEADER)):  # These find the bugs soonest.
+        for trial in stage.trials(Random(1), 1):
+            result = check_run(prop, stage.run(nodes_for(stage, parts), trial))
+            if result.verdict is Verdict.BROKEN:
+                return result
+    return None
+
+
+# Correct solutions
+
+
+@pytest.mark.parametrize("name", [*STICKY, "OPTIMIZED_REPLICATION", "EXTRA_MESSAGES"])
+def test_lab13_accepts_an_extension_among_test_peers(name: str, count: Callable[[int, int], int]) -> None:
+    parts = parts_with("lab13", getattr(lab13, name))
+    for stage, trials in ((VOTER, count(5, 200)), (LEADER, count(8, 500)), (STORE_TAKEOVER, count(5, 200))):
+        properties, held = [prop for prop in LAB.properties if stage in prop.data["worlds"]], set()
+        for trial in islice(stage.trials(Random(1), 20), trials):
+            run = stage.run(nodes_for(stage, parts), trial)
+            for prop in properties:
+                result = check_run(prop, run)
+                assert result.verdict is not Verdict.BROKEN, (prop.title, result.headline, trial.line())
+                held |= {prop.display_name} if result.verdict is Verdict.HOLDS else set()
+        assert held >= {prop.display_name for prop in properties} - {"majority availability"}
+
+
+@pytest.mark.parametrize("name", STICKY)
+def test_a_node_whose_timer_is_expired_takes_over_despite_leader_stickiness(name: str) -> None:
+    with Simulation(with_expiry(parts_with("lab13", getattr(lab13, name))["Store"]), n=3, seed=1) as world:
+        for number, node in enumerate([*world.nodes, *world.nodes], start=1):
+            world.wait(1)
+            world.call(node, ExpireElectionTimer())
+            world.wait(0.05)
+            assert ask(world, Request("ada", number, "x")) == node
+
+
+def test_a_node_that_assumes_a_leader_when_it_starts_can_be_measured() -> None:
+    trial = next(GROWTH.trials(Random(1), 1))
+    run = GROWTH.run(nodes_for(GROWTH, parts_with("lab13", lab13.PRE_VOTE_WITH_CLOCK)), trial)
+    assert all(isinstance(op.reply, Reply) for op in run.history if isinstance(op.request, Request))
+
+
+READS_CLOCK = """
+class Candidate(Candidate):
+    def become_leader(self):
+        self.replied_at = dict.fromkeys(self.peers, self.now())
+        super().become_leader()
+"""
+
+
+def test_check_quorum_with_a_clock_gets_full_points_in_lab12_although_the_model_checker_has_none() -> None:
+    report = judge("lab12", parts_with("lab12", after_task("candidate", READS_CLOCK))["Candidate"])
+    assert [result.verdict for result in report.findings.values()] == [Verdict.HOLDS]
+
+
+MISDIRECTED = """
+class Leader(Leader):
+    def lead(self):
+        super().lead()
+        for message in (NotLeader(), Reply("a"), Request("ada", 1, "x"), AppendReply(-1, True, -1), Vote(-1, True)):
+            self.broadcast(message)
+        self.broadcast(AppendEntries(self.term, -7, -2, 0, [Entry(0, None)]))
+        self.broadcast(InstallSnapshot(self.term, -1, 10**9, None))
+"""
+
+
+@pytest.mark.parametrize("stage", [LEADER, STORE_TAKEOVER], ids=["rivals", "supporters"])
+def test_the_test_peers_survive_misdirected_messages_with_odd_values(stage: Any) -> None:
+    parts = parts_with("lab13", after_task("leader", MISDIRECTED))
+    for trial in islice(stage.trials(Random(1), 1), 4):
+        run = stage.run(nodes_for(stage, parts), trial)
+        assert run.error is None
+        assert any(run.sent("InstallSnapshot"))
+        for prop in (prop for prop in LAB.properties if stage in prop.data["worlds"]):
+            check_run(prop, run)
+
+
+# Bugs behind an extension
+
+NO_TIMER_AFTER_LEADING = {'            if self.role == "leader":\n                self.follow()\n': ""}
+REFUSES_EQUAL_LOGS = {"theirs >= (self.entries": "theirs > (self.entries"}
+
+
+@pytest.mark.parametrize(
+    ("lab", "edits", "name"),
+    [
+        ("lab12", lab12.EXTRA_MESSAGES | bug("lab12", "does not increment the term"), "term monotonicity"),
+        ("lab12", lab12.EXTRA_MESSAGES | bug("lab12", "refusing resets the timer"), "election timeout"),
+        ("lab13", lab13.EXTRA_MESSAGES | bug("lab13", "always truncates"), "log consistency check"),
+        ("lab13", lab13.EXTRA_MESSAGES | bug("lab13", "vote not restored"), "vote granting"),
+        ("lab13", lab13.EXTRA_MESSAGES | bug("lab13", "never backs up"), "log replication"),
+        ("lab13", lab13.EXTRA_MESSAGES | NO_TIMER_AFTER_LEADING, "log replication"),
+        ("lab13", lab13.EXTRA_MESSAGES | bug("lab13", "acknowledges its whole log"), "commit rule"),
+        ("lab13", lab13.PRE_VOTE_WITH_CLOCK | bug("lab13", "no election restriction"), "vote granting"),
+        ("lab13", lab13.PRE_VOTE_WITH_CLOCK | bug("lab13", "vote not restored"), "vote granting"),
+        ("lab13", lab13.PRE_VOTE_WITH_CLOCK | REFUSES_EQUAL_LOGS, "vote granting"),
+        ("lab13", lab13.PRE_VOTE_AND_CHECK_QUORUM | bug("lab13", "commits old entries"), "commit rule"),
+    ],
+)
+def test_an_extension_does_not_hide_a_bug(lab: str, edits: Edits, name: str) -> None:
+    failure = first_failure(lab, edits, name)
+    assert failure is not None
+    assert "crashed with" not in failure.headline
+
+
+# Failures that name a rule
+
+LEADS_AFTER_PRE_VOTE = "self.keep_vote(self.term + 1, self.id); self.lead()"
+LEASE_READS = """
+class Store(Store):
+    def add(self, request, client):
+        if self.role == "leader" and request.value is None and self.entries.term_at(self.committed) == self.term:
+            self.send(client, Reply(self.values.get(request.key)))
+        else:
+            super().add(request, client)
+"""
+HANDS_OVER = """
+class TimeoutNow(Message):
+    pass
+
+class {part}({part}):
+    def hear(self, reply, follower):
+        super().hear(reply, follower)
+        if self.role == "leader":
+            self.role = "follower"
+            self.await_leader()
+            self.send(follower, TimeoutNow())
+
+    @on(TimeoutNow)
+    def take_the_lead(self, message, leader):
+        self.stand_for_election(None)
+"""
+FORWARDS = """
+class Leader(Leader):
+    def add(self, request, client):
+        if self.role == "leader":
+            super().add(request, client)
+        else:
+            self.broadcast(request)
+"""
+
+
+@pytest.mark.parametrize(
+    ("lab", "edits", "name", "rule"),
+    [
+        ("lab12", lab12.PRE_VOTE, "vote counting", "rules out pre-vote"),
+        ("lab12", lab12.LEADER_STICKINESS, "leader stability", "rules out leader stickiness"),
+        ("lab12", lab12.LEADER_STICKINESS, "term monotonicity", "rules out leader stickiness"),
+        ("lab12", after_task("raft", HANDS_OVER.format(part="Raft")), "leader stability", "leadership transfer"),
+        ("lab13", after_task("leader", HANDS_OVER.format(part="Leader")), "log replication", "leadership transfer"),
+        ("lab13", after_task("store", LEASE_READS), "linearizability", "rules out read index and lease reads"),
+        ("lab13", after_task("leader", FORWARDS), "commit rule", "rules out forwarding"),
+        (
+            "lab13",
+            changed(lab13.PRE_VOTE_WITH_CLOCK, "super().stand_for_election(None)", LEADS_AFTER_PRE_VOTE),
+            "commit rule",
+            "Only a Vote counts, not a pre-vote",
+        ),
+        (
+            "lab13",
+            changed(lab13.PRE_VOTE_WITH_CLOCK, "canvass.log_end >=", "canvass.log_end >"),
+            "log replication",
+            "A pre-vote must lead to an election",
+        ),
+    ],
+)
+def test_a_failure_names_the_rule_that_a_technique_breaks(lab: str, edits: Edits, name: str, rule: str) -> None:
+    failure = first_failure(lab, edits, name)
+    assert failure is not None
+    assert rule in failure.headline
