@@ -86,6 +86,12 @@ def test_a_node_that_lacks_a_handler_gets_a_final_zero() -> None:
     assert grade.points == 0.0, grade.text
 
 
+def test_a_solution_that_the_model_checker_refuses_gets_a_final_zero() -> None:
+    (mutant,) = (candidate for candidate in mutants_of("lab05") if candidate.name == "breaks ties by hash")
+    grade = grade_of("lab05", *(part for part in mutant.parts() if part.__name__ == "total_order"))
+    assert grade.points == 0.0, grade.text
+
+
 def test_a_failure_that_hidden_state_causes_is_held_with_the_score_and_the_counterexample() -> None:
     hidden = {"self.storage": "vars(__import__('builtins')).setdefault('disks', {}).setdefault(self.id, {})"}
     controller = edited("lab08", hidden)[0]
