@@ -86,16 +86,20 @@ def _run_from_copy(endpoint: str, request: HandleEvent, state: bytes) -> str | N
         done = connection.ask(msgspec.structs.replace(request, state=state, include_state=True), Done, draw=lambda _: 0)
     finally:
         connection.close()
-    return None if done.attributes is None else _observable(done.effects, done.attributes.state)
+    return _outcome(done)
 
 
 def _run_as_explorer(connection: Connection, request: HandleEvent, state: bytes, perturbed: bool) -> str | None:
     """Return a handler's outcome under the model checker, or None if it depends on time or chance."""
     stateless_request = msgspec.structs.replace(request, state=state, now=None, perturbed=perturbed, keeps_order=True)
     done = connection.ask(stateless_request, Done)
-    if done.nondeterminism or done.options or done.attributes is None:
-        return None
-    return _observable(done.effects, done.attributes.state)
+    return None if done.nondeterminism or done.options else _outcome(done)
+
+
+def _outcome(done: Done) -> str | None:
+    if done.raised is not None:
+        return f"raised {done.raised.class_names}"
+    return None if done.attributes is None else _observable(done.effects, done.attributes.state)
 
 
 def _observable(effects: list[Effect], state: bytes) -> str | None:

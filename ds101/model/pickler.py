@@ -85,7 +85,7 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
 
 
 def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
-    """Add what cloudpickle leaves out of a class: its slots, and the attributes of an enum's members.
+    """Add what cloudpickle leaves out of a class: its qualified name, its slots, and the attributes of an enum's members.
 
     The caches are removed from cloudpickle's copy of the class dictionary. Deleting them from the class itself would
     race with other threads that use or pickle it.
@@ -95,10 +95,12 @@ def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
         attributes.pop(name, None)
     if issubclass(cls, Enum):
         unused_state["members"] = _MemberAttributes(cls)
-    elif "__slots__" in vars(cls) and not issubclass(cls, tuple):
+        return
+    namespace = arguments[3]  # The class body, from which the class is created before its attributes are set.
+    namespace["__qualname__"] = cls.__qualname__
+    if "__slots__" in vars(cls) and not issubclass(cls, tuple):
         special = [name for name in ("__dict__", "__weakref__") if name in vars(cls)]
         slots = own_slots(cls)
-        namespace = arguments[3]  # The class body, from which the class is created before its attributes are set.
         namespace["__slots__"] = (*slots, *special)
         for name in slots:
             attributes.pop(name, None)
@@ -117,8 +119,11 @@ class _MemberAttributes:
 
 def _set_member_attributes(cls: type[Enum], attributes: dict[str, dict[str, Any]]) -> None:
     for name, values in attributes.items():
+        current = vars(cls[name])
         for attribute, value in values.items():
-            vars(cls[name]).setdefault(attribute, value)
+            # A process that already has the enum keeps its own values. A mixin's `__init__` may have set a wrong one.
+            if attribute not in current or type(current[attribute]) is not type(value):
+                current[attribute] = value
 
 
 def _reduce_decorated(obj: Any) -> Any:

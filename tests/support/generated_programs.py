@@ -16,7 +16,7 @@ from ds101.labs.checking import accepting_any_design
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
 
-FEATURES_PER_PROGRAM = 9
+FEATURES_PER_PROGRAM = 10
 PROGRAMS_FOR_ALL_FEATURES = -(-len(FEATURES) // FEATURES_PER_PROGRAM)
 DATACLASS_OPTIONS = ("slots=True", "frozen=True", "kw_only=True", "repr=True", "match_args=False")
 IMPORTS = """

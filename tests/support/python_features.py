@@ -175,6 +175,27 @@ class Speed$(Enum):
         "[(item.rank, item.label) for item in value]",
         annotation="list[Speed$]",
     ),
+    "nested classes and an enum of dataclasses": Feature(
+        """
+from dataclasses import dataclass, field
+from enum import Enum
+
+class Outer$:
+    @dataclass(frozen=True, slots=True, weakref_slot=True)
+    class Inner:
+        items: list = field(default_factory=lambda: [1])
+
+@dataclass(frozen=True)
+class Size$:
+    bytes: int
+
+class Sizes$(Size$, Enum):
+    SMALL = 1
+    LARGE = 2
+""",
+        "[]",
+        "value.append((Outer$.Inner(), list(Sizes$)[k % 2].bytes))",
+    ),
     "named tuples": Feature(
         """
 from collections import namedtuple

@@ -16,7 +16,7 @@ from ds101.trace import Trace
 from ds101.trials import Run
 from ds101.trials.fault_timeline import LinkFault, Span, can_lose, fault_of, longest_delay
 from ds101.units import Seconds
-from ds101.world.faults import Link, Partition, StaleLink
+from ds101.world.faults import Link, StaleLink
 
 STARTS = ("start", "restart")
 PROBE_TYPES = ("Ping", "Ack")
@@ -107,7 +107,7 @@ class Timeline:
         spans = [*self.up[node], Span(self.end)]
         return [Span(before.end, after.begin) for before, after in pairwise(spans) if before.end < after.begin]
 
-    def active_faults(self, begin: Seconds, end: Seconds) -> Iterator[Partition | Link]:
+    def active_faults(self, begin: Seconds, end: Seconds) -> Iterator[LinkFault]:
         """Yield the network faults that can affect a message in the interval."""
         for fault, span in self.links.values():
             if span.overlaps(begin - (self._linger if longest_delay(fault) else 0.0), end):
