@@ -46,7 +46,8 @@ def configured_markers(config: Config) -> tuple[Markers, ...]:
             settings.get(f"begin_{name}_delimeter", defaults[0]),
             settings.get(f"end_{name}_delimeter", defaults[1]),
         )
-        markers += [Markers(*pair, role, settings.get("enforce_metadata", True)) for pair in (own, defaults)]
+        is_role_required = settings.get("enforce_metadata", True)
+        markers += [Markers(begin, end, role, is_role_required) for begin, end in (own, defaults)]
     return tuple(dict.fromkeys(markers))
 
 

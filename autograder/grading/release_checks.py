@@ -40,8 +40,8 @@ def release_problems(root: Path, files: Mapping[str, bytes], config: Config) -> 
         CourseError: A notebook cannot be read.
     """
     paths = sorted([*root.glob("solutions/lab[0-9][0-9]_*.py"), *root.glob(f"{own_labs.SOLUTIONS}/[!._]*.py")])
-    texts = {path.stem.replace("_", "-"): path for path in paths}
-    for name, path in texts.items():
+    text_sources = {path.stem.replace("_", "-"): path for path in paths}
+    for name, path in text_sources.items():
         if not (root / "solutions" / name / f"{name}.ipynb").is_file():
             yield f"{path.relative_to(root)} has not been built. Run `ds101 notebooks {name}`."
     for path in sorted(set(root.glob("solutions/*.py")).difference(paths)):
@@ -51,7 +51,8 @@ def release_problems(root: Path, files: Mapping[str, bytes], config: Config) -> 
         for path in sorted(root.glob(f"{folder}/[!.]*.ipynb")):
             yield f"{path.relative_to(root)} is not in an assignment's folder. Move it to solutions/{path.stem}/."
     for name in sorted({path.parent.name for path in root.glob("solutions/[!.]*/[!.]*.ipynb")}):
-        command = f"ds101 notebooks {name}" if name in texts else f"nbgrader generate_assignment {quote(name)} --force"
+        generate = f"nbgrader generate_assignment {quote(name)} --force"
+        command = f"ds101 notebooks {name}" if name in text_sources else generate
         prefix = f"labs/{name}/"
         released = {path.removeprefix(prefix): content for path, content in files.items() if path.startswith(prefix)}
         yield from _Assignment(root / "solutions" / name, released, config, f"run `{command}`").problems()
@@ -122,10 +123,10 @@ class _Assignment:
     ) -> Iterator[str]:
         """Yield a message for each data file that is on the wrong side of the hidden folder."""
         parts = [split_cell(cell, markers) for cell in cells]
-        texts = {name: content.decode(errors="replace") for name, content in data.items()}
+        contents = {name: content.decode(errors="replace") for name, content in data.items()}
         visible = "\n".join(line for part in parts for line in part[""])
         # Students need the files that the solution reads, and those that a module of the assignment reads.
-        modules = {name: text for name, text in texts.items() if name.endswith(".py")}
+        modules = {name: text for name, text in contents.items() if name.endswith(".py")}
         needed = [visible, *(line for part in parts for line in part["solution"])]
         needed += [text for name, text in modules.items() if not is_hidden(name)]
         secret = [line for part in parts for line in (*part["grade"], *part["task"])]
@@ -134,7 +135,7 @@ class _Assignment:
         regions = [_significant(lines) - shown for part in parts for role, lines in part.items() if role]
         source = f"solutions/{self.folder.name}"
         move = f"Move it to {source}/{HIDDEN_FOLDER}/"
-        for name, text in texts.items():
+        for name, text in contents.items():
             lines = set(map(str.strip, text.splitlines()))
             if is_hidden(name):
                 if name in visible:

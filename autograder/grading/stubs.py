@@ -35,5 +35,5 @@ class ClearSolutionsWithStub(ClearSolutions):
 
 def unused_attachments(cell: NotebookNode) -> list[str]:
     """Return the names of the attached images that a cell does not show, such as those of a removed model answer."""
-    texts = (cell.source, unquote(cell.source))
-    return [name for name in cell.get("attachments", {}) if not any(f"attachment:{name}" in text for text in texts)]
+    spellings = (cell.source, unquote(cell.source))
+    return [name for name in cell.get("attachments", {}) if not any(f"attachment:{name}" in text for text in spellings)]

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from nbformat import NotebookNode
 
 from autograder.jobs import CellTest, QuestionGrade, held_for_review
+from autograder.judge.cell_tests import WROTE_TO_STDERR
 from autograder.judge.interruptions import DEFINITION, UNDEFINED, Cell, cell_problem, dependencies, global_names
 from autograder.judge.untrusted_text import printable
 
@@ -68,9 +69,10 @@ def hold_unclear_tests(
     numbers = {_name_of(cell): number for number, cell in enumerate(notebook.cells, 1)}
     reviewed = []
     for grade in grades:
-        number = numbers.get(grade.grade_id)
-        reasons = _reasons(facts, number, notebook.cells[number - 1], sources[grade.grade_id]) if number else iter(())
-        reason = next(reasons, "")
+        reason = ""
+        if number := numbers.get(grade.grade_id):
+            reasons = _reasons(facts, number, notebook.cells[number - 1], sources[grade.grade_id], grade.reason)
+            reason = next(reasons, "")
         reviewed.append(held_for_review(grade, reason) if reason else grade)
     return tuple(reviewed)
 
@@ -100,14 +102,14 @@ def _examine(
     star_imports = frozenset(
         cell.number for cell in cells if STAR_IMPORT.search(notebook.cells[cell.number - 1].source)
     )
-    texts = (cell.source for cell in notebook.cells if cell.cell_type != "code")
-    misplaced = frozenset(name for text in texts for name in DEFINITION.findall(text))
+    prose = (cell.source for cell in notebook.cells if cell.cell_type != "code")
+    misplaced = frozenset(name for text in prose for name in DEFINITION.findall(text))
     released = frozenset(name for code in provided for name in global_names(code)[0])
     removed = released.difference(*(cell.binds for cell in cells))
     return _Notebook(cells, frozenset(written), frozenset(tasks), star_imports, misplaced, removed)
 
 
-def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str) -> Iterator[str]:
+def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str, outcome: str) -> Iterator[str]:
     """Yield the reasons to review a test that lost points."""
     error = _error(test)
     name, message = str(error.get("ename", "")), str(error.get("evalue", ""))
@@ -134,8 +136,7 @@ def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str) 
         for cell in earlier:
             if cell.problem and cell.number in notebook.star_imports:
                 yield f"Cell {cell.number} {cell.problem}, and it may define {missing}."
-    wrote_to_stderr = any(output.get("name") == "stderr" for output in test.outputs)
-    if wrote_to_stderr and not error and has_work and not REPORTS_ON_STDERR.search(source):
+    if WROTE_TO_STDERR in outcome and not error and has_work and not REPORTS_ON_STDERR.search(source):
         yield "The test raised no exception, but the code printed a warning or other text to standard error."
 
 

@@ -28,6 +28,7 @@ COLOR = re.compile(r"\x1b\[[0-9;]*m")
 # IPython's tracebacks have lines such as "----> 3 f(x)", and those of exception groups have lines such as "  | f(x)".
 NUMBERED_LINE = re.compile(r"(-*>? *\d+ | +\| )?(.*)", re.DOTALL)
 MAGIC = "get_ipython()."  # A traceback shows a magic command as the call that it was translated to.
+WROTE_TO_STDERR = "wrote to standard error, which counts as a failure"
 HOW_GRADED = "This is an ordinary nbgrader test, which was graded by running the cell in the notebook."
 
 
@@ -75,7 +76,7 @@ def _score(maximum: float, outputs: list[NotebookNode], error: str, truncated: b
         if output.output_type == "error":
             return 0.0, error or f"raised {printable(output.ename[:60])}"
         if output.get("name") == "stderr":
-            return 0.0, error or "wrote to standard error, which counts as a failure"
+            return 0.0, error or WROTE_TO_STDERR
         if output.output_type == "execute_result":
             return _partial_credit(maximum, output.data.get("text/plain", ""))
     if error:

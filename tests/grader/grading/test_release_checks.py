@@ -95,8 +95,8 @@ def test_ordinary_text_is_not_a_marker(line):
 
 
 def test_a_model_answer_may_contain_its_mark_scheme():
-    texts = (TASK, f"Answer:\n### BEGIN SOLUTION\n{TASK}\n### END SOLUTION")
-    cells = [cell("why", text, new=v4.new_markdown_cell, solution=True, grade=True) for text in texts]
+    answers = (TASK, f"Answer:\n### BEGIN SOLUTION\n{TASK}\n### END SOLUTION")
+    cells = [cell("why", text, new=v4.new_markdown_cell, solution=True, grade=True) for text in answers]
     assert list(marker_problems(v4.new_notebook(cells=cells), MARKERS)) == []
 
 
