@@ -551,7 +551,9 @@ def test_a_voter_that_shares_state_between_branches_of_the_search_is_caught() ->
 
     Voter.__module__ = "__main__"
     grade = grade_parts("lab12", Voter)
-    assert grade.points == 0.0, grade.text
+    assert {verdict for _, verdict in grade.verdicts} == {"broken"}, grade.text
+    assert grade.points is None  # Only the judge's fresh processes expose the table, so a notebook would not fail.
+    assert "hidden state" in grade.reason
 
 
 def test_a_solution_that_does_nothing_scores_zero_without_manual_review() -> None:
