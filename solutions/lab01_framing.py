@@ -279,7 +279,8 @@ check("lab01", Decoder, seed=seed, size=size)
 #
 # This task and the next one use your `encode` and `Decoder`. If either still has a bug, the check substitutes the
 # reference version and says so in its report, so that one bug does not cost you points twice. You must attempt both
-# first: a part that produces nothing, such as a `Decoder` that never returns a message, is not replaced.
+# first: a part that produces nothing, such as a `Decoder` that never returns a message, is not replaced. A
+# solution that imports or copies the reference version earns no points.
 
 
 # %% nbgrader={"grade": false, "grade_id": "exchange", "locked": false, "schema_version": 3, "solution": true, "task": false}
