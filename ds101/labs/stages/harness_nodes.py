@@ -25,7 +25,7 @@ MAX_SHOWN = 200  # The length to which a report shortens the offending message.
 
 
 class ProtocolViolationError(Ds101Error):
-    """A student's node sent a message that the lab does not allow. The text is a sentence that states the rule."""
+    """A student's node sent a message that the lab does not allow. The error message states the rule."""
 
 
 class HarnessNodeError(Ds101Error):
@@ -39,7 +39,8 @@ def nodes_for(stage: Any, parts: Parts) -> Nodes:
     adapt = partial(_adapt, student_classes, getattr(stage.nodes, "__module__", ""))
     if callable(nodes) and not isinstance(nodes, type):
         return partial(_build, nodes, adapt)
-    return adapt(nodes)
+    adapted: Classes = adapt(nodes)
+    return adapted
 
 
 def without_harness_crash(trace: Trace) -> Trace:

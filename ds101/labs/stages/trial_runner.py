@@ -75,7 +75,8 @@ def check_run(prop: Property, run: Run) -> CheckResult:
         return explain_crash(run.error)
     if violation := wrong_reply(run.history):
         return replace(broken(violation), hint=VIOLATION_HINT)
-    return replace(prop.check(with_given_types(run)), hint="")
+    result: CheckResult = prop.check(with_given_types(run))
+    return replace(result, hint="")
 
 
 def run_trial(stage: TrialStage, nodes: Callable[[], Nodes], trial: Trial, first: Outcome | None = None) -> Run:

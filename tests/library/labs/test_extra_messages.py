@@ -104,15 +104,15 @@ def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):
 @pytest.mark.parametrize(
     ("lab", "name", "title"),
     [
-        ("lab05", "scans the queue once", "every post everywhere"),
-        ("lab08", "migration blocks all shards", "the others go on"),
+        ("lab05", "drops empty posts", "every post everywhere"),
+        ("lab08", "configuration number ignored", "the others go on"),
         ("lab11", "two-phase set", "what was added stays"),
     ],
 )
 def test_a_constant_stream_of_unknown_messages_does_not_hide_a_bug(lab, name, title):
     (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
     solution = map(with_heartbeats, parts_of(lab, mutant.source(), name))
-    assert any(violations(lab, solution, None, title))
+    assert any(violations(lab, solution, 25, title))
 
 
 @pytest.mark.parametrize("technique", ACCEPTED, ids=repr)
