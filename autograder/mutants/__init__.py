@@ -6,6 +6,7 @@ A listed mutant is the reference solution with one bug that students make, writt
 - labNN/__init__.py       a lab's listed mutants, and edits that leave its solution correct
 - labNN/alternative_N.py  correct solutions whose designs differ from the reference and from each other
 - labNN/equivalent.py     generated changes that introduce no bug, each with the reason
+- labNN/extensions.py     standard techniques, as edits that can be combined with any mutant
 - labNN/trivial.py        solutions that do almost nothing
 - trivial_solutions.py    loading the trivial solutions
 - operators.py            the mutation operators
