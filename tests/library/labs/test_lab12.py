@@ -31,6 +31,7 @@ from ds101.labs.lab12.properties.task3_safety import (
 )
 from ds101.labs.lab12.stages import CONTESTED, ONE_NODE, RECOVERY
 from ds101.labs.specification import Property
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.type_discovery import discover_types
 from ds101.simulation.crash_probe import CrashSite
@@ -79,7 +80,7 @@ def test_correct_solutions_pass_generated_trials(name: str, count: Callable[[int
     parts = LAB.parts_among(parts_of("lab12", correct_solutions("lab12")[name], name))
     for stage, trials in ((ONE_NODE, count(10, 1000)), (CONTESTED, count(2, 200)), (RECOVERY, count(1, 200))):
         for trial in islice(stage.trials(Random(name), 100), trials):
-            run = stage.run(stage.nodes(parts), trial)
+            run = stage.run(nodes_for(stage, parts), trial)
             assert run.error is None
             for prop in (prop for prop in LAB.properties if stage in prop.data["worlds"]):
                 assert prop.check(run).verdict is not BROKEN, (prop.title, prop.check(run).headline, trial.line())
