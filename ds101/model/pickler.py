@@ -85,7 +85,7 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
 
 
 def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
-    """Add what cloudpickle leaves out of a class: its qualified name, its slots, and the attributes of an enum's members.
+    """Add what cloudpickle leaves out of a class: its qualified name, its slots, and its enum members' attributes.
 
     The caches are removed from cloudpickle's copy of the class dictionary. Deleting them from the class itself would
     race with other threads that use or pickle it.
