@@ -7,8 +7,20 @@ the properties skip that call. The module that defines a lab's requests lists th
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterable
 
 from ds101.history import History
+from ds101.labs.borrowed_code import BUILT_IN_LABS
+
+
+def has_fixed_replies(requests: Iterable[type]) -> bool:
+    """Return whether these types belong to a lab whose clients expect only given types.
+
+    An instructor's lab without `REPLIES` may leave it to the student to define the replies.
+    """
+    packages = tuple(f"ds101.labs.{lab}." for lab in BUILT_IN_LABS)
+    modules = {request.__module__ for request in requests}
+    return any(module.startswith(packages) or hasattr(sys.modules.get(module), "REPLIES") for module in modules)
 
 
 def wrong_reply(history: History) -> str:

@@ -38,10 +38,12 @@ class Router:
     Attributes:
         handled: The name of each harness node, with the types that it handles.
         lab_module: The module that defines the stage. Its types count as given, like those of the `ds101` package.
+        fixed_replies: Whether the clients know only the given types. Otherwise, they receive every message as it is.
     """
 
     handled: tuple[tuple[str, tuple[type, ...]], ...]
     lab_module: str
+    fixed_replies: bool
 
     def __call__(self, context: NodeContext, receivers: Sequence[str], message: Message) -> None:
         """Record the effects of sending a message."""
@@ -49,7 +51,7 @@ class Router:
         kind, harness = self.counted_as(context.node_class, type(message)), dict(self.handled)
         for original in encoded:
             to = original.to
-            if to not in harness and not is_client(to):
+            if to not in harness and not (self.fixed_replies and is_client(to)):
                 context.effects.append(original)
             elif Message in harness.get(to, ()) and not self._is_given(kind):
                 context.effects.append(original)  # This harness node deals with the student's types itself.

@@ -15,6 +15,7 @@ from typing import Any
 
 from ds101.errors import Ds101Error, HandlerTimeout, NotYet
 from ds101.labs.specification import Parts
+from ds101.labs.stages.client_replies import has_fixed_replies
 from ds101.labs.stages.extra_messages import ROUTER, Router
 from ds101.model.node import Node, handler_for
 from ds101.model.source_location import is_user_code, user_frames
@@ -64,7 +65,8 @@ def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, nodes: Any)
     if not students:
         return nodes  # The harness nodes call the student's functions, so their errors can be the student's.
     handled = tuple((name, tuple(cls.__ds101_handlers__)) for name, cls in classes.items() if name not in students)
-    router = Router(handled, lab_module)
+    requests = (kind for cls in classes.values() for kind in cls.__ds101_handlers__)
+    router = Router(handled, lab_module, has_fixed_replies(requests))
     adapted = {
         cls: _subclass(cls, {ROUTER: router}) if issubclass(cls, student_classes) else _guarded(cls, students)
         for cls in dict.fromkeys(classes.values())

@@ -185,3 +185,22 @@ def test_the_other_stages_decide_for_a_node_that_reads_the_clock():
     explored = ModelCheckStage("explored", NODES, clients={"c1": [Call("n1", Ping())]})
     assert result_of(Timekeeper, explored).verdict is Verdict.INCONCLUSIVE
     assert result_of(Timekeeper, explored, SimulationStage("simulated", NODES, one_call)).verdict is Verdict.HOLDS
+
+
+def test_a_lab_that_lists_no_replies_lets_the_student_define_them():
+    class Welcome(Message):
+        pass
+
+    class Asker(Node):
+        @on(Hello)
+        def welcome(self, hello, client):
+            self.send(client, Welcome())
+
+    def greeting(random, size):
+        yield Trial(None, 0, 0.05, {"c1": [Call("n1", Hello())]})
+
+    def is_welcomed(run):
+        return holds() if [call.reply for call in run.history] == [Welcome()] else broken("No reply arrived.")
+
+    stage = SimulationStage("stage", nodes_by_name({"n1": "Asker"}), greeting)
+    assert result_of(Asker, stage, check=is_welcomed).verdict is Verdict.HOLDS
