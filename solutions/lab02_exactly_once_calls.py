@@ -137,9 +137,9 @@ lost_reply()
 # ignore them, so your server must work with the given messages alone. A subclass of a given message counts as that
 # message.
 #
-# The checks use model checking, simulation with injected faults, and real processes. So that a run can be replayed, a
-# node must not use the `random`, `uuid` or `time` modules or change global variables. A node's attributes may hold
-# numbers, strings, lists, dicts, messages and objects made of these, but not functions, locks or other nodes.
+# The checks use model checking, simulation with injected faults, and real processes.
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
 #
 # **After you change a class, rerun the cells below it.**
 

@@ -122,9 +122,8 @@ two_rooms()
 # short counterexample. In it, `n1.2` is the second event on n1, and names such as `c1` and `ada` are clients. The
 # checks do not measure memory use.
 #
-# So that a run can be replayed, your code must not use the `random`, `uuid` or `time` modules or change global or class
-# variables. The attributes of a node or a clock may hold numbers, strings, lists, dicts, messages and objects made of
-# these, but not functions, locks or other nodes.
+# Your clocks, functions and nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb)
+# at the end of lab00, which say what they may keep and how to keep them deterministic.
 
 # %%
 from ds101 import Cluster, on

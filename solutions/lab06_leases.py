@@ -138,9 +138,8 @@ lease_timeline()
 # | `LeaseOver()` | the service's timer | The current lease has expired. |
 # | `RenewalDue()` | a holder's timer | It is time to send the next `Acquire`. |
 #
-# Attributes may hold data, such as numbers, strings, lists, dicts, messages and objects made of these, but not
-# functions, thread locks or other nodes. Nodes share no memory, so do not modify global variables. Handlers must be
-# deterministic so that a failing run can be replayed, which rules out the modules `random`, `uuid` and `time`.
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
 #
 # You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
 # that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop

@@ -151,9 +151,8 @@ data_flow()
 # the fields that you added. In particular, the test coordinator does not answer requests for work, and the test workers
 # send no heartbeats.
 #
-# Attributes may hold data, such as numbers, strings, lists, dicts, sets and messages. Nodes share no memory, so do not
-# modify global variables. Handlers must be deterministic so that a failing run can be replayed, which rules out the
-# modules `random`, `uuid` and `time`. If you need a random number, draw it from `self.random`.
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
 # **When you change a function or a class, rerun the cells below it.**
 
 # %%

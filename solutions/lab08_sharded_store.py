@@ -144,6 +144,9 @@ paid_twice()
 # | `ask(world, request)` | Send an `Update` to one server after another, until one returns `Balances` or `Refused`. |
 # | `check("lab08", ...)` | Test a class, report any failures, and return your points. |
 #
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
+#
 # **After you change a class, rerun the cells below it too.**
 
 # %%

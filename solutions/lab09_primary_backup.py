@@ -116,6 +116,9 @@ sold_twice()
 # | `self.id`, `self.send(to, message)` | This server's name, and the method that sends a message. |
 # | `check("lab09", ...)` | Tests your code in simulations and on real processes, explains any failure, and returns your points. |
 #
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
+#
 # Each task's class inherits from the previous one. **After you change a class, rerun the cells below it.**
 #
 # The check cells are read-only. To try other trials, and more of them, add a new cell and call, for example,

@@ -131,13 +131,14 @@ cut_cable()
 # | `self.send(to, message)`, `self.broadcast(message)` | Send to one node or client, or to all peers. Messages leave when the handler returns. You can save a request's `sender` and reply from a later handler. |
 # | `self.set_timer(timer, after=seconds)`, `self.cancel_timer(timer)` | Set or cancel a timer. Setting a timer replaces an equal one that is pending. |
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. Stored values cannot be changed in place, so copy them first. |
-# | `self.name = value` | In-memory state: numbers, strings, lists, dicts, messages, and objects made of these. A node cannot keep functions, locks or other nodes, or change global variables. |
+# | `self.name = value` | In-memory state. |
 # | `check("lab10", ...)` | Test a class, and report your points and any counterexample. |
 #
 # After a crash, the in-memory state and the timers are gone, and `start` runs again. Every call by a client has its own
-# address, such as `ada.7`, so the `sender` of a request identifies one operation uniquely. Handlers must be
-# deterministic so that runs can be replayed: do not use the modules `random`, `uuid` or `time`. If you need a random
-# number, draw it from `self.random`.
+# address, such as `ada.7`, so the `sender` of a request identifies one operation uniquely.
+#
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic.
 #
 # **After you change a class, rerun the cells below it.**
 

@@ -135,9 +135,8 @@ forgotten_vote()
 # | `ElectionTimeout()` | The election timer of a follower or a candidate. |
 # | `HeartbeatDue()` | The leader's timer for the next heartbeat. |
 #
-# Attributes may hold data, such as numbers, strings, lists, sets, dicts, messages and objects made of these, but not
-# functions, thread locks or other nodes. Nodes share no memory, so do not modify global variables. A failing run must
-# be replayable, which rules out the modules `random`, `uuid` and `time`. Let `set_timer` draw your random timeouts.
+# Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00,
+# which say what a node may keep and how to keep its handlers deterministic. Let `set_timer` draw your random timeouts.
 #
 # After each task, `check("lab12", ...)` tests your code, shows a counterexample if a property fails, and returns your
 # points. The checks observe only what your nodes do, so you can name your attributes as you like. To inspect a run

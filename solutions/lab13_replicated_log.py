@@ -114,8 +114,9 @@ lost_sale()
 # ## The API
 #
 # Your first class extends `Replica`. As in lab12, you have `self.id`, `self.peers`, `self.send`, `self.broadcast`,
-# `self.storage`, `self.set_timer`, `self.cancel_timer`, `self.log(text)` and `@on`, and the same rules for attributes
-# and determinism apply. The timers `ElectionTimeout` and `HeartbeatDue` and the messages `RequestVote` and `Vote` are
+# `self.storage`, `self.set_timer`, `self.cancel_timer`, `self.log(text)` and `@on`, and
+# [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00 apply.
+# The timers `ElectionTimeout` and `HeartbeatDue` and the messages `RequestVote` and `Vote` are
 # unchanged. Nodes now start in term 0 with an empty log.
 #
 # The settings are `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` and, for task 4, `self.MOST_ENTRIES`. The checks
