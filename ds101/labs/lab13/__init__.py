@@ -11,7 +11,7 @@ directions. Clocks run at the same rate, and there are no Byzantine faults.
 - pictures.py  the figures of the notebook
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
-- harness/     the test peers, a model of a follower, and the notebook's client
+- harness/     the test peers, a model of a follower, forced elections, and the notebook's client
 - analysis/    a monitor for Raft's rules, a model of the store, and liveness checks
 """
 

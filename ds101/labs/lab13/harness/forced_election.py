@@ -12,7 +12,7 @@ from typing import Any
 
 from ds101.labs.lab12.given import ElectionTimeout, HeartbeatDue, RequestVote
 from ds101.labs.lab13.harness.peers import Done
-from ds101.labs.lab13.harness.stand_in import is_own
+from ds101.labs.lab13.harness.responder import is_own
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 from ds101.simulation.simulated_node import SimulatedNode
@@ -36,10 +36,10 @@ def with_expiry(part: type[Node]) -> type[Node]:
     return type(part.__name__, (part,), {"_expire_election_timer": expire, "__module__": part.__module__})
 
 
-def _clear_the_way(candidate: SimulatedNode, since: int) -> None:
+def _clear_the_way(candidate: Any, since: int) -> None:
     """Make the other nodes forget their leader. This runs right after the candidate's timer has fired."""
     network, now = candidate.network, candidate.network.queue.now
-    others: list[Any] = [node for node in network.machines.values() if node is not candidate and node.alive]
+    others = [node for node in network.machines.values() if node is not candidate and node.alive]
     sent = {event.type for event in network.record.since(since) if event.kind == "send"} - {Done.__name__}
     if sent and RequestVote.__name__ not in sent:  # With pre-vote, a timeout whose messages are lost changes no term.
         for node in others:
@@ -57,7 +57,7 @@ def _end_leases(candidate: SimulatedNode, others: list[Any], since: int) -> None
     network.queue.at(network.queue.now, _lose_messages, candidate, since)
 
 
-def _lose_messages(candidate: SimulatedNode, since: int) -> None:
+def _lose_messages(candidate: Any, since: int) -> None:
     network = candidate.network
     for number, event in enumerate(network.record.since(since), start=since + 1):
         if event.kind == "send" and event.src != candidate.id and event.src in network.machines:

@@ -8,7 +8,7 @@ from typing import Any
 from ds101.labs.lab12.given import ElectionTimeout, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, Replica, Request
 from ds101.labs.lab13.harness.follower_model import FollowerModel
-from ds101.labs.lab13.harness.stand_in import StandIn, is_own
+from ds101.labs.lab13.harness.responder import Responder, is_own
 from ds101.model.messages import Message
 from ds101.model.node import on
 
@@ -47,7 +47,7 @@ class Peer(Replica):
     def receive(self, message: Message, sender: str) -> None:
         if is_own(message):
             context: Any = self._context
-            for reply in StandIn(self.id, context.network.machines[sender]).answers(message, sender):
+            for reply in Responder(self.id, context.network.machines[sender]).answers(message, sender):
                 self.send(sender, reply)
         else:
             self.handle(message, sender)

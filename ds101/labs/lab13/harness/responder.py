@@ -25,7 +25,7 @@ def is_own(event: Message | Timer) -> bool:
     return not type(event).__module__.startswith("ds101.")
 
 
-class StandIn(SimulatedNode):
+class Responder(SimulatedNode):
     """A node with a test peer's name that starts from the storage of the student's node, and has no effect on the run.
 
     It is a `SimulatedNode` so that the judge runs it like any other node, in the sandbox that belongs to its name.
@@ -63,7 +63,8 @@ class StandIn(SimulatedNode):
             self.run_handler(type(event).__name__, self.handler(type(event)), event, *sender)
 
     def _decode(self, sent: OutgoingMessage) -> Any:
-        return decode_body(self.network.types[sent.type], msgspec.json.decode(sent.body))
+        network: Any = self.network
+        return decode_body(network.types[sent.type], msgspec.json.decode(sent.body))
 
     def transmit(self, message: OutgoingMessage) -> None:
         self._sent.append(message)
