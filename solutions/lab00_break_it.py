@@ -397,7 +397,7 @@ with Cluster(ReplyFirst, n=1) as world:
 # attributes, and global constants that have not passed through storage or a message.
 #
 # **The order of a set is arbitrary.** For strings, Python chooses a different order in every process. You may iterate
-# over a set or take any element from it, but your solution must be correct for every order, and a failing run may not
+# over a set or take any element from it, but your solution must be correct in any order, and a failing run may not
 # replay after a kernel restart. Use `sorted(names)` or a dict when the order matters.
 #
 # **Handlers must be deterministic**, so that a failing run can be replayed. Use `self.random` and `self.now()` instead

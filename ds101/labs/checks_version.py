@@ -9,19 +9,19 @@ Stored grades stay current for as long as the version stays the same. Version 1 
 
 FIRST_VERSION = 1
 VERSIONS = {
-    "lab01": 2,
-    "lab02": 2,
-    "lab03": 2,
-    "lab04": 1,
-    "lab05": 2,
-    "lab06": 2,
-    "lab07": 2,
-    "lab08": 2,
-    "lab09": 1,
-    "lab10": 2,
-    "lab11": 2,
-    "lab12": 2,
-    "lab13": 2,
+    "lab01": 3,
+    "lab02": 3,
+    "lab03": 3,
+    "lab04": 2,
+    "lab05": 3,
+    "lab06": 3,
+    "lab07": 3,
+    "lab08": 3,
+    "lab09": 2,
+    "lab10": 3,
+    "lab11": 3,
+    "lab12": 3,
+    "lab13": 3,
 }
 
 

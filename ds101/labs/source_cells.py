@@ -1,8 +1,8 @@
 r"""Read the code of a notebook or a Python file, and parse it as a kernel would.
 
->>> statements, skipped = parse(Cell("%matplotlib inline\n%time x = (7\n    % 4)", "example"))
+>>> statements, skipped = parse(Cell("%matplotlib inline\n%time x = (size\n    % 4)", "example"))
 >>> [ast.unparse(statement) for statement in statements], skipped
-(['pass', 'x = 7 % 4'], [1])
+(['pass', 'x = size % 4'], [1])
 """
 
 from __future__ import annotations

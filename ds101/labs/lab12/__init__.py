@@ -17,7 +17,6 @@ at the same rate, and there are no Byzantine faults.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab12.analysis.leadership import reigns
 from ds101.labs.lab12.given import (
     LOGS,
     ElectionTimeout,
@@ -32,6 +31,7 @@ from ds101.labs.lab12.given import (
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
+    from ds101.labs.lab12.analysis.leadership import reigns
     from ds101.labs.lab12.lab import LAB
     from ds101.labs.lab12.pictures import forgotten_vote
 
@@ -49,4 +49,6 @@ __all__ = [
     "forgotten_vote",
     "reigns",
 ]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "forgotten_vote": "pictures"})
+__getattr__, __dir__ = lazy_imports(
+    __name__, {"LAB": "lab", "forgotten_vote": "pictures", "reigns": "analysis.leadership"}
+)

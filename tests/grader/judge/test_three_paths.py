@@ -142,8 +142,8 @@ class Store(Server):
 
     @on(Read)
     def read(self, request, client):
-        _, texts = self.storage.get("state", (0, {}))
-        self.send(client, Text("".join(texts.values())))
+        _, by_slot = self.storage.get("state", (0, {}))
+        self.send(client, Text("".join(by_slot.values())))
 """
 
 
