@@ -129,14 +129,14 @@ def test_a_released_lab_contains_no_solutions_or_outputs(lab: str) -> None:
             assert json.dumps(cell.source)[1:40] not in everything
 
 
-@pytest.mark.parametrize("lab", [lab.short for lab in LABS])
+@pytest.mark.parametrize("lab", WITH_TASKS)
 def test_a_lab_links_to_the_rules_for_attributes(lab: str) -> None:
     link = "[the rules for attributes](../lab00-break-it/lab00-break-it.ipynb)"
     assert any(link in cell.source for cell in released(lab).cells)
     assert any("## The rules for attributes" in cell.source for cell in released("lab00").cells)
 
 
-@pytest.mark.parametrize("lab", WITH_TASKS)
+@pytest.mark.parametrize("lab", [lab.short for lab in LABS])
 def test_a_lab_has_the_standard_structure(lab: str) -> None:
     notebook = released(lab)
     prose = [cell.source for cell in notebook.cells if cell.cell_type == "markdown"]
