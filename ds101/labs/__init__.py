@@ -20,6 +20,7 @@ lab01: 0 of 1 points
 - missing_packages.py   keeping a failed import from aborting its cell during grading
 - graded_kernel.py      the kernel that runs a submission during grading
 - report.py             the report that a student reads
+- report_display.py     displaying that report while it grows
 - prerequisites.py      the note that tells a student to fix an earlier part first
 - formatting.py         formatting bytes, values and call outcomes for reports
 - name_clashes.py       renaming a student's message type that has the name of one of the harness's

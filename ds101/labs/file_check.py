@@ -10,9 +10,10 @@ from pathlib import Path
 
 from ds101.console import printable
 from ds101.errors import Mistake
-from ds101.labs.checking import Task, display_reports, reports_on, select
+from ds101.labs.checking import Task, reports_on, select
 from ds101.labs.export_solution import serialize_solution
 from ds101.labs.report import Report
+from ds101.labs.report_display import display_reports
 from ds101.labs.specification import Effort, Lab, Property
 from ds101.labs.submission import Loader, loading
 

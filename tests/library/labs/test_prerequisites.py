@@ -5,7 +5,7 @@ import pytest
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report, with_dependency_hints
 from autograder.mutants import labs, mutants_of, reference
-from ds101.labs import checking, judge
+from ds101.labs import checking, judge, report_display
 from ds101.labs.specification import Effort, find_lab
 
 SIMULATION = frozenset({"simulation"})
@@ -22,7 +22,7 @@ def run_check_cell(*parts, only):
 
 
 def test_a_check_cell_names_a_failing_prerequisite_until_it_passes(monkeypatch):
-    monkeypatch.setattr(checking, "_broken", {})
+    monkeypatch.setattr(report_display, "_broken", {})
     server, client = mutant_parts("no deduplication")
     assert not run_check_cell(server, only="request deduplication").notes
     report = run_check_cell(server, client, only="at-most-once execution")
