@@ -85,7 +85,7 @@ def pair$():
 """,
         "pair$()",
         "value['first'].seen.append(k)",
-        "(value, value['first'] is value['second'][0])",
+        "(value, value['first'].seen is value['second'][0].seen)",
     ),
     "hashable mutable dataclass": Feature(
         """

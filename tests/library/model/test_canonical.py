@@ -19,7 +19,8 @@ from hypothesis import strategies as st
 
 from ds101 import Message, Mistake
 from ds101.canonical import Codec
-from ds101.canonical.binary import from_bytes, to_bytes
+from ds101.canonical.binary import from_bytes, snapshot, to_bytes
+from ds101.labs.lab06 import Write
 from ds101.model.frozen import freeze
 
 
@@ -175,3 +176,21 @@ def test_canonical_values_are_the_same_in_every_interpreter():
 def test_a_class_that_its_module_does_not_export_survives_a_round_trip():
     classes = [type(None), type(len), type(lambda: 0), type(...)]
     assert from_bytes(to_bytes(classes)) == classes
+
+
+def test_a_snapshot_keeps_the_identity_of_an_immutable_dataclass():
+    message = Write("text", 1, "ada")
+    first, second = from_bytes(snapshot([message, message])[0])
+    assert first is second
+    assert first == message
+
+
+@given(st.lists(st.integers(0, 100), max_size=30), st.lists(st.integers(0, 100), max_size=30))
+def test_a_snapshot_is_exact_only_if_its_sets_keep_their_order(added, removed):
+    original = set(added)
+    for element in removed:
+        original.discard(element)
+    data, is_exact = snapshot(original)
+    assert from_bytes(data) == original
+    assert not is_exact or list(from_bytes(data)) == list(original)
+    assert is_exact or len(added) > 1
