@@ -393,8 +393,8 @@ with Cluster(ReplyFirst, n=1) as world:
 # | Can be changed in place | Yes | No. Change a copy, and assign it to the key. | A change after sending or setting it has no effect. |
 # | Shares objects with the attributes | Yes | No | No |
 #
-# Compare values with `==`. The operator `is` is reliable only for `None`, enum members, mutable objects inside the
-# attributes, and global constants that have not passed through storage or a message.
+# Compare values with `==`. The operator `is` is reliable for `None` and enum members. Within the attributes, it also
+# works for mutable objects, and for global constants that are instances of `object` or of your own helper classes.
 #
 # **The order of a set is arbitrary.** For strings, Python chooses a different order in every process. You may iterate
 # over a set or take any element from it, but your solution must be correct in any order, and a failing run may not
