@@ -26,6 +26,7 @@ from ds101.labs.lab08 import (
     paid_twice,
 )
 from ds101.labs.lab08.analysis.accounts_model import check_linearizable
+from ds101.labs.lab08.analysis.controller_model import _may_move
 from ds101.labs.lab08.properties.task1_controller import configuration_numbering, load_balance, minimal_movement
 from ds101.labs.lab08.properties.task2_shard_server import availability, migration_completion
 from ds101.labs.lab08.properties.task3_transfers import conservation, termination
@@ -205,3 +206,17 @@ def test_money_can_be_transferred_between_accounts_on_different_servers() -> Non
 def test_the_diagram_shows_a_double_payment_only_in_the_bad_run() -> None:
     bad, good = "\n".join(paid_twice().text).split("Good run")
     assert ("left=90" in bad, "left=90" in good) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("changes", "allowed"),
+    [
+        ([("n3", "joined")], True),
+        ([("n5", "left")], True),
+        ([("n4", "joined"), ("n1", "left"), ("n4", "left")], True),
+        ([("n4", "joined"), ("n1", "left")], False),
+        ([("n4", "left"), ("n4", "joined")], False),
+    ],
+)
+def test_a_shard_may_move_by_way_of_a_server_that_joined_and_left_between_two_replies(changes, allowed):
+    assert _may_move("n5", "n3", changes) == allowed

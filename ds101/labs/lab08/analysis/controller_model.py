@@ -95,6 +95,17 @@ def _balance(state: _State, previous: Configuration, current: Configuration) -> 
 
 def _movement(state: _State, previous: Configuration, current: Configuration) -> str:
     for shard, (old, new) in enumerate(zip(previous.owners, current.owners, strict=False)):
-        if old != new and (new, "joined") not in state.changes and (old, "left") not in state.changes:
+        if not _may_move(old, new, state.changes):
             return f"Shard {shard} moved from {old} to {new} when {state.describe()}."
     return ""
+
+
+def _may_move(old: str, new: str, changes: Sequence[tuple[str, str]]) -> bool:
+    """Return whether these changes can take a shard from one server to another, possibly by way of a third."""
+    possible_owners = {old}
+    for server, change in changes:
+        if change == "joined":
+            possible_owners.add(server)
+        elif server in possible_owners:
+            return True
+    return new in possible_owners
