@@ -56,7 +56,7 @@ class ProcessHandle:
         """
         self.kill_requested = True
         if self.alive and self.owner == os.getpid():
-            with suppress(psutil.NoSuchProcess):
+            with suppress(ProcessLookupError, psutil.NoSuchProcess):
                 psutil.Process(self.pid).kill()
 
 
