@@ -1,6 +1,5 @@
-"""Configuration and fixtures for all tests: repetition counts, the browser and the sandbox."""
+"""Configuration and fixtures for all tests. The plugins are in `tests/support/`."""
 
-import os
 import shutil
 import signal
 import sys
@@ -10,6 +9,7 @@ from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, settings
+from requirements import CHROMIUM_NAMES, require
 from without_unix import GRADING
 
 collect_ignore_glob = [] if sys.platform == "linux" else list(GRADING)
@@ -32,17 +32,9 @@ def _restore_signal_handlers() -> None:
             signal.signal(number, handler)
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--soak", action="store_true", help="run repeated tests with their full repetition counts")
-
-
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Start the files with the longest timeouts first, so that a parallel run does not end with one slow file."""
-    longest: dict[Path, float] = {}
-    for item in items:
-        timeout = next((marker.args[0] for marker in item.iter_markers("timeout")), 0)
-        longest[item.path] = max(longest.get(item.path, 0), timeout)
-    items.sort(key=lambda item: -longest[item.path])
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    if collect_ignore_glob:
+        terminalreporter.write_line("The tests of the autograder were left out, because grading needs Linux.")
 
 
 @pytest.fixture(scope="session")
@@ -57,15 +49,33 @@ def count(request: pytest.FixtureRequest) -> Callable[[int, int], int]:
 
 
 @pytest.fixture(scope="session")
+def built_once(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Callable[[str, Callable[[Path], object]], Path]:
+    """Return a function that calls `build(folder)` once for all workers, and returns the folder."""
+    import locket
+
+    base = tmp_path_factory.getbasetemp()
+    shared = base.parent if hasattr(request.config, "workerinput") else base
+
+    def folder_of(name: str, build: Callable[[Path], object]) -> Path:
+        folder, complete = shared / name, shared / f"{name}.complete"
+        with locket.lock_file(shared / f"{name}.lock"):
+            if not complete.exists():
+                shutil.rmtree(folder, ignore_errors=True)  # An earlier attempt may have failed.
+                folder.mkdir()
+                build(folder)
+                complete.touch()
+        return folder
+
+    return folder_of
+
+
+@pytest.fixture(scope="session")
 def chromium() -> str:
-    """Return the path of Chromium. If it is missing, the test fails in CI and is skipped elsewhere."""
-    for name in ("chromium", "chromium-browser", "google-chrome"):
-        if path := shutil.which(name):
-            return path
-    reason = "Chromium is not installed. To install it, run: sudo apt-get install chromium"
-    if os.environ.get("CI") == "true":
-        pytest.fail(reason)
-    pytest.skip(reason)
+    """Return the path of Chromium."""
+    require("chromium")
+    return next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
 
 
 @pytest.fixture
@@ -92,9 +102,4 @@ def offline_page(chromium: str, tmp_path: Path) -> Iterator[Callable[..., Any]]:
 @pytest.fixture(scope="session")
 def bubblewrap() -> None:
     """Require a working sandbox. Without one, the test fails in CI and is skipped elsewhere."""
-    from autograder.sandbox import unavailable_reason
-
-    if reason := unavailable_reason():
-        if os.environ.get("CI") == "true":
-            pytest.fail(reason)
-        pytest.skip(reason)
+    require("bubblewrap")

@@ -1,0 +1,131 @@
+"""A pytest plugin that lets a test be skipped only for a listed reason. Any other skip fails the test.
+
+A test declares what it requires with `@pytest.mark.needs("posix")`, and a fixture calls `require("npm")`.
+"""
+
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from functools import cache
+
+import pytest
+from paths import ROOT
+
+CHROMIUM_NAMES = ("chromium", "chromium-browser", "google-chrome")
+
+
+@dataclass(frozen=True)
+class Requirement:
+    """Something that a test may need.
+
+    Attributes:
+        problem: A function that explains why the requirement is not met, or returns an empty string if it is.
+        is_installed_in_ci: Whether CI installs it on Linux. If so, its absence there is a failure.
+    """
+
+    problem: Callable[[], str]
+    is_installed_in_ci: bool = False
+
+
+class UnmetRequirement(pytest.skip.Exception):
+    """The only kind of skip that does not fail a test."""
+
+
+def condition(is_met: bool, description: str) -> Requirement:
+    return Requirement(lambda: "" if is_met else f"This test needs {description}.")
+
+
+def program(package: str, *names: str) -> Requirement:
+    """Require a program, under any of its names, from a Debian package that CI installs."""
+    problem = f"{names[0]} is not installed. To install it, run: sudo apt-get install {package}"
+    return Requirement(lambda: "" if any(map(shutil.which, names)) else problem, is_installed_in_ci=True)
+
+
+def successful_command(description: str, *command: str) -> Requirement:
+    def problem() -> str:
+        works = shutil.which(command[0]) and subprocess.run(command, capture_output=True).returncode == 0
+        return "" if works else f"This test needs {description}."
+
+    return Requirement(problem)
+
+
+def sandbox_problem() -> str:
+    if sys.platform != "linux":
+        return "This test needs Linux."
+    from autograder.sandbox import unavailable_reason
+
+    return unavailable_reason() or ""
+
+
+REQUIREMENTS = {
+    "linux": condition(sys.platform == "linux", "Linux"),
+    "posix": condition(os.name == "posix", "Linux or macOS"),
+    "root": condition(os.name == "posix" and os.geteuid() == 0, "root"),
+    "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
+    "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
+    "shared": condition((ROOT.parent / "shared").is_dir(), "sample files that are not part of the repository"),
+    "bubblewrap": Requirement(sandbox_problem, is_installed_in_ci=True),
+    "chromium": program("chromium", *CHROMIUM_NAMES),
+    "ip": program("iproute2", "ip"),
+    "make": program("make", "make"),
+    "nc": program("netcat-openbsd", "nc"),
+    "npm": program("npm", "npm"),
+    "openssl": program("openssl", "openssl"),
+    "conda-forge": successful_command(
+        "micromamba and access to conda-forge", "micromamba", "search", "--channel", "conda-forge", "python=3.13"
+    ),
+    "network namespaces": successful_command("permission to create network namespaces", "unshare", "--net", "true"),
+}
+
+
+@cache
+def problem_with(name: str) -> str:
+    return REQUIREMENTS[name].problem()
+
+
+def require(*names: str) -> None:
+    """Skip the current test unless the requirements are met. In CI, a missing program fails the test instead."""
+    __tracebackhide__ = True
+    is_linux_ci = os.environ.get("CI") == "true" and sys.platform == "linux"
+    for name in names:
+        if problem := problem_with(name):
+            if is_linux_ci and REQUIREMENTS[name].is_installed_in_ci:
+                pytest.fail(problem)
+            raise UnmetRequirement(problem, _use_item_location=True)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "needs(*names): requires these entries of tests/support/requirements.py")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    for marker in item.iter_markers("needs"):
+        require(*marker.args)
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport(call: pytest.CallInfo) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    report = yield
+    if report.skipped and not (call.excinfo and call.excinfo.errisinstance(UnmetRequirement)):
+        fail_for_skipping(report)
+    return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report() -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
+    report = yield
+    if report.skipped:
+        fail_for_skipping(report)
+    return report
+
+
+def fail_for_skipping(report: pytest.TestReport | pytest.CollectReport) -> None:
+    if hasattr(report, "wasxfail"):  # pytest reports an expected failure as a skip.
+        return
+    _, _, reason = report.longrepr
+    report.outcome = "failed"
+    report.longrepr = f"Unexpected skip. {reason}\nDeclare what the test needs with @pytest.mark.needs instead."

@@ -1,0 +1,69 @@
+"""A pytest plugin that fails a test in the quick tier if it starts a process.
+
+An audit hook would be simpler, but it would slow down every test, because `id` and `sys._getframe` raise audit events.
+"""
+
+import os
+import subprocess
+import sys
+import traceback
+from collections.abc import Generator
+from multiprocessing.process import BaseProcess
+from typing import Any
+
+import pytest
+from paths import ROOT
+from tiers import tier_of
+
+MESSAGE = "This test starts a process, so it needs a marker such as `cluster` or `subprocess`. See CONTRIBUTING.md."
+started: list[str] = []
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=lambda: started.append("fork"))
+
+
+def is_system_probe(command: Any) -> bool:
+    """Return whether a library is inspecting the system, as matplotlib does when it first looks for fonts."""
+    files = (frame.f_code.co_filename for frame, _ in traceback.walk_stack(sys._getframe()))
+    caller = next(file for file in files if file not in (__file__, subprocess.__file__))
+    is_library = "site-packages" in caller or not caller.startswith(str(ROOT))
+    return is_library and sys.executable not in str(command)
+
+
+def watch_for_processes(patch: pytest.MonkeyPatch) -> None:
+    create_popen = subprocess.Popen.__init__
+    start_process = BaseProcess.start
+
+    def create_and_record(self: subprocess.Popen, args: Any, *others: Any, **options: Any) -> None:
+        if not is_system_probe(args):
+            started.append("subprocess")
+        create_popen(self, args, *others, **options)
+
+    def start_and_record(self: BaseProcess) -> None:
+        started.append("multiprocessing")
+        start_process(self)
+
+    patch.setattr(subprocess.Popen, "__init__", create_and_record)
+    patch.setattr(BaseProcess, "start", start_and_record)
+
+
+def watched_phase(item: pytest.Item) -> Generator[None, None, None]:
+    started.clear()
+    if tier_of(item) != "quick":
+        return (yield)
+    with pytest.MonkeyPatch.context() as patch:
+        watch_for_processes(patch)
+        result = yield
+    if started:
+        pytest.fail(MESSAGE, pytrace=False)
+    return result
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+    return (yield from watched_phase(item))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
+    return (yield from watched_phase(item))

@@ -1,0 +1,109 @@
+"""A pytest plugin that assigns each test to a tier by its markers, and selects tiers and shards.
+
+CONTRIBUTING.md describes the tiers.
+"""
+
+import argparse
+import re
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+MARKERS = {
+    "cluster": "starts real node processes",
+    "grading": "runs nbgrader",
+    "notebook": "runs notebooks in separate kernels",
+    "realtime": "depends on real time, so it runs when no other test does",
+    "sandbox": "needs bubblewrap and may briefly use a lot of memory",
+    "slow": "runs in one process, but takes too long for `make quick`",
+    "subprocess": "starts any other process",
+    "browser": "drives a real Chromium",
+    "extended": "is expensive, or needs the network or root, so `make test` leaves it to `make test-all`",
+    "soak": "is a long repetition that runs only with --soak",
+}
+# A test belongs to the first tier for which it has a marker. A test without these markers is quick.
+TIER_MARKERS = {
+    "soak": ("soak",),
+    "extended": ("browser", "extended"),
+    "standard": ("cluster", "grading", "notebook", "realtime", "sandbox", "slow", "subprocess"),
+}
+DEFAULT_TIERS = ("quick", "standard", "extended")
+# A run of only such tests does not import the files that never mention their markers.
+RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--tier", action="append", choices=DEFAULT_TIERS, help="run only this tier; may be repeated")
+    parser.addoption("--soak", action="store_true", help="add the soak tests, and use the full repetition counts")
+    parser.addoption("--shard", type=parse_shard, metavar="K/N", help="run only the Kth of N equal parts of the tests")
+
+
+def parse_shard(text: str) -> tuple[int, int]:
+    match = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not match or not 1 <= int(match[1]) <= int(match[2]):
+        raise argparse.ArgumentTypeError(f"expected K/N with K between 1 and N, such as 2/8, but got {text!r}")
+    return int(match[1]), int(match[2])
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    for name, description in MARKERS.items():
+        config.addinivalue_line("markers", f"{name}: {description}")
+
+
+def tier_of(item: pytest.Item) -> str:
+    names = {marker.name for marker in item.iter_markers()}
+    return next((tier for tier, markers in TIER_MARKERS.items() if names.intersection(markers)), "quick")
+
+
+def selected_tiers(config: pytest.Config) -> set[str]:
+    tiers = set(config.getoption("--tier") or DEFAULT_TIERS)
+    return tiers | {"soak"} if config.getoption("--soak") else tiers
+
+
+def runs_only_realtime_tests(config: pytest.Config) -> bool:
+    return config.getoption("markexpr") == "realtime"
+
+
+@cache
+def mentions(path: Path, marker: str) -> bool:
+    return f"mark.{marker}" in path.read_text(encoding="utf-8")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Leave out the files that cannot contain a selected test, because importing all of them takes seconds."""
+    if runs_only_realtime_tests(config):
+        markers = ("realtime",)
+    elif selected_tiers(config) == {"extended"}:
+        markers = TIER_MARKERS["extended"]
+    else:
+        return None
+    if collection_path.suffix == ".py" and not any(mentions(collection_path, marker) for marker in markers):
+        return True
+    return None
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    for item in items:
+        check_that_file_mentions_markers(item)
+    tiers = selected_tiers(config)
+    selected = [item for item in items if tier_of(item) in tiers]
+    if shard := config.getoption("--shard"):
+        number, total = shard
+        # Dealing out the tests in turn also separates the cases of a slow parametrized test.
+        selected = selected[number - 1 :: total]
+    config.hook.pytest_deselected(items=list(set(items) - set(selected)))
+    items[:] = selected
+
+
+def check_that_file_mentions_markers(item: pytest.Item) -> None:
+    """Refuse a test that `pytest_ignore_collect` would hide from the only run that selects it."""
+    for marker in item.iter_markers():
+        if marker.name in RARE_MARKERS and not mentions(item.path, marker.name):
+            raise pytest.UsageError(f"{item.nodeid}: write `pytest.mark.{marker.name}` in the test's own file.")
+
+
+def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
+    if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and runs_only_realtime_tests(session.config):
+        session.exitstatus = pytest.ExitCode.OK  # A tier or a shard may have no such test.
