@@ -3,15 +3,15 @@
 import shutil
 import signal
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, settings
-from requirements import CHROMIUM_NAMES, require
+from requirements import require
 from without_unix import GRADING
 
+pytest_plugins = ["browser_fixtures"]
 collect_ignore_glob = [] if sys.platform == "linux" else list(GRADING)
 # The machine may be busy, so Hypothesis must not fail a test for being slow.
 no_time_limits = settings(deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -69,34 +69,6 @@ def built_once(
         return folder
 
     return folder_of
-
-
-@pytest.fixture(scope="session")
-def chromium() -> str:
-    """Return the path of Chromium."""
-    require("chromium")
-    return next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
-
-
-@pytest.fixture
-def offline_page(chromium: str, tmp_path: Path) -> Iterator[Callable[..., Any]]:
-    """Yield a function that opens HTML in an offline browser, and exposes `functions` to the page by name."""
-    from playwright.sync_api import sync_playwright
-
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-
-        def open_page(html: str, functions: Mapping[str, Callable[..., Any]] | None = None, **options: Any) -> Any:
-            path = tmp_path / "page.html"
-            path.write_text(html, encoding="utf-8")
-            page = browser.new_context(offline=True, **options).new_page()
-            for name, function in (functions or {}).items():
-                page.expose_function(name, function)
-            page.goto(path.as_uri())
-            return page
-
-        yield open_page
-        browser.close()
 
 
 @pytest.fixture(scope="session")

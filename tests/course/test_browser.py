@@ -18,7 +18,7 @@ import pytest
 from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell, new_notebook
 from paths import ROOT
-from playwright.sync_api import Page, Response, expect, sync_playwright
+from playwright.sync_api import Page, Response, expect
 from survivors import wait_until
 
 from ds101.live.trace_columns import HIDDEN_KINDS
@@ -80,17 +80,6 @@ def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
 @pytest.fixture
 def address(server: tuple[int, str]) -> str:
     return server[1]
-
-
-@pytest.fixture
-def page(chromium: str) -> Iterator[Page]:
-    with sync_playwright() as playwright:
-        sandbox = ["--no-sandbox"] if os.geteuid() == 0 else []  # Chromium's sandbox does not work as root.
-        browser = playwright.chromium.launch(executable_path=chromium, args=sandbox)
-        page = browser.new_page()
-        page.set_default_timeout(60_000)  # milliseconds
-        yield page
-        browser.close()
 
 
 def choose(page: Page, menu: str, command: str) -> None:
@@ -204,7 +193,7 @@ def test_views_and_widgets_ask_for_a_rerun_after_a_restart_and_in_a_reopened_not
 
     for _ in range(2):  # The second round shows that rerunning the cells does help.
         choose(page, "Run", "runmenu:run-all")
-        expect(player.get_by_text("has stopped")).to_have_count(0, timeout=60_000)
+        expect(player.get_by_text("has stopped")).to_have_count(0)
         player.locator(".node[title^='n1, running']").wait_for()
         player.locator(".frame").press("Home")
         player.locator(".node[title^='n1, running']").click()
@@ -299,7 +288,7 @@ def test_answers_survive_a_reload_and_a_new_kernel(server, page, clone):
 
     page.reload()
     for answer in answers:
-        expect(answer).to_be_checked(timeout=60_000)
+        expect(answer).to_be_checked()
     # The saved answers must also survive a crash. Besides, the server sometimes hangs on SIGTERM right after a reload.
     os.killpg(process_group, signal.SIGKILL)
     code = "from ds101.widgets import predict; print(predict('Which?', 'left', 'right').choice)"

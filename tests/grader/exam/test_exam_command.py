@@ -12,7 +12,6 @@ import exam_oracles as oracles
 import pytest
 import typer
 from PIL import Image
-from playwright.sync_api import sync_playwright
 from typer.testing import CliRunner
 
 from autograder.exam.command import exam as exam_command
@@ -213,16 +212,12 @@ def test_canvas_has_a_group_per_type_with_the_right_answers_and_images(exported)
 
 
 @pytest.mark.browser
-def test_names_stay_text_and_each_exam_starts_on_a_new_page(chromium):
+def test_names_stay_text_and_each_exam_starts_on_a_new_page(page):
     name, title = "O'Neil &amp; {{ 7 * 7 }}", "<img src=x><script>document.write('x')</script>"
     Path("class.csv").write_text(f"id,last_name\na&lt;,{name}\nb,B\nc,C\n")
     run("class.csv", "--title", title, "--question", "quorums")
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        page = browser.new_page()
-        for file, pages in (("exams.html", 3), ("answer-key.html", 4)):
-            page.goto((FOLDER / file).resolve().as_uri())
-            assert page.locator("img, script").count() == 0
-            assert all(text in page.inner_text("article") for text in (name, title, "a&lt;"))
-            assert len(re.findall(rb"/Type /Page\b", page.pdf())) == pages
-        browser.close()
+    for file, pages in (("exams.html", 3), ("answer-key.html", 4)):
+        page.goto((FOLDER / file).resolve().as_uri())
+        assert page.locator("img, script").count() == 0
+        assert all(text in page.inner_text("article") for text in (name, title, "a&lt;"))
+        assert len(re.findall(rb"/Type /Page\b", page.pdf())) == pages

@@ -16,7 +16,7 @@ import pytest
 from nbconvert.exporters import HTMLExporter
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
 from paths import ROOT
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Page
 from traitlets.config import Config, PyFileConfigLoader
 
 from autograder.grading.course import open_course
@@ -270,7 +270,7 @@ def configuration() -> Config:
 @pytest.mark.browser
 @pytest.mark.parametrize("template", ["formgrade", "feedback", "lab"])
 @pytest.mark.parametrize("cleaned", [True, False])
-def test_no_script_runs_in_a_browser(chromium, tmp_path, monkeypatch, template, cleaned):
+def test_no_script_runs_in_a_browser(page, tmp_path, monkeypatch, template, cleaned):
     monkeypatch.setenv("JUPYTER_PATH", "")
     cells = []
     for attack in attacks():
@@ -290,32 +290,26 @@ def test_no_script_runs_in_a_browser(chromium, tmp_path, monkeypatch, template, 
         notebook = sanitize_outputs(notebook)
     exporter = HTMLExporter(config=configuration(), template_name=template, **TEMPLATES)
     html, _ = exporter.from_notebook_node(notebook, resources=dict(PAGE))
-    assert scripts_run_by(chromium, tmp_path, html) is None
+    assert scripts_run_by(page, tmp_path, html) is None
 
 
 @pytest.mark.browser
-def test_scripts_do_run_with_the_default_nbconvert_configuration(chromium, tmp_path):
+def test_scripts_do_run_with_the_default_nbconvert_configuration(page, tmp_path):
     cells = [new_markdown_cell(attack) for attack in attacks()[2:4]]
     html, _ = HTMLExporter(template_name="classic").from_notebook_node(new_notebook(cells=cells))
-    assert scripts_run_by(chromium, tmp_path, html) is not None
+    assert scripts_run_by(page, tmp_path, html) is not None
 
 
-def scripts_run_by(chromium: str, folder: Path, html: str) -> object:
+def scripts_run_by(page: Page, folder: Path, html: str) -> object:
     """Open the page, click every `javascript:` link, and return the record of the scripts that ran."""
     (folder / "page.html").write_text(html)
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        try:
-            page = browser.new_page()
-            page.route(re.compile("^(?!file:)"), lambda route: route.abort())
-            page.goto((folder / "page.html").as_uri())
-            for link in page.locator("a").all():
-                if "javascript:" in (link.get_attribute("href") or ""):
-                    link.click(force=True)
-            page.wait_for_timeout(300)
-            return page.evaluate("window.ran")
-        finally:
-            browser.close()
+    page.route(re.compile("^(?!file:)"), lambda route: route.abort())
+    page.goto((folder / "page.html").as_uri())
+    for link in page.locator("a").all():
+        if "javascript:" in (link.get_attribute("href") or ""):
+            link.click(force=True)
+    page.wait_for_timeout(300)
+    return page.evaluate("window.ran")
 
 
 def test_formulas_need_no_scripts_and_cannot_smuggle_any_in() -> None:

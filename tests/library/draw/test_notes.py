@@ -1,11 +1,7 @@
 """Notes beside a lane stay inside the diagram, in the fonts that a browser actually uses."""
 
-import os
-from collections.abc import Iterator
-
 import pytest
 from draw_samples import SAMPLES, Run
-from playwright.sync_api import Page, sync_playwright
 
 from ds101.draw import spacetime
 from ds101.draw.notes import note_width
@@ -31,17 +27,8 @@ def trace_with_note(kind: str, note: str) -> Trace:
     return run.trace()
 
 
-@pytest.fixture
-def page(chromium: str) -> Iterator[Page]:
-    with sync_playwright() as playwright:
-        sandbox = ["--no-sandbox"] if os.geteuid() == 0 else []
-        browser = playwright.chromium.launch(executable_path=chromium, args=sandbox)
-        yield browser.new_page()
-        browser.close()
-
-
 @pytest.mark.browser
-def test_no_text_extends_beyond_the_diagram(page: Page):
+def test_no_text_extends_beyond_the_diagram(page):
     traces = [sample() for sample in SAMPLES.values()]
     for note in (LONG_NOTE, "MMMM WWWW " * 20, "illi " * 40, "m" * 200):
         traces += [trace_with_note(kind, note) for kind in ("error", "crash", "log", "print")]

@@ -120,16 +120,10 @@ def test_text_never_overlaps_in_a_random_timeline(bars: list[Bar]) -> None:
 
 
 @pytest.mark.browser
-def test_a_timeline_fits_its_width_in_a_browser(chromium: str, tmp_path: Path) -> None:
-    from playwright.sync_api import sync_playwright
-
+def test_a_timeline_fits_its_width_in_a_browser(page: Any, tmp_path: Path) -> None:
     (tmp_path / "timeline.svg").write_text(timeline(BARS, title="Operations").svg)
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        page = browser.new_page()
-        page.goto((tmp_path / "timeline.svg").as_uri())
-        widths = page.evaluate("[...document.querySelectorAll('text')].map(t => t.getBBox().x + t.getBBox().width)")
-        browser.close()
+    page.goto((tmp_path / "timeline.svg").as_uri())
+    widths = page.evaluate("[...document.querySelectorAll('text')].map(t => t.getBBox().x + t.getBBox().width)")
     assert max(widths) <= 860
 
 

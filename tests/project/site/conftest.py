@@ -1,7 +1,6 @@
-"""Fixtures for the website: one build for the whole test run, a server, and a browser."""
+"""Fixtures for the website: one build for the whole test run, and a server."""
 
 import os
-import shutil
 import subprocess
 import sys
 import threading
@@ -11,32 +10,28 @@ from pathlib import Path
 
 import pytest
 from paths import ROOT
-from playwright.sync_api import Browser, Page, sync_playwright
+from requirements import require
 
 BASE_PATH = "/courses/ds101/"  # The site must work below any path, as it has to on GitHub Pages.
-TIMEOUT_MS = 180_000  # Python starts slowly on a busy machine.
+
+
+def build_site(folder: Path) -> None:
+    """Build the site, and save any problems, so that a failed build is not repeated for each worker."""
+    command = [sys.executable, "docs/site/build.py", folder / "site"]
+    result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    status = f"Exit status {result.returncode}" if result.returncode else ""
+    (folder / "problems.txt").write_text(result.stderr + status, encoding="utf-8")
 
 
 @pytest.fixture(scope="session")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def site(built_once) -> Path:
     """Return the folder of the built site. To skip the build, name a built site in `DS101_SITE`."""
     if built := os.environ.get("DS101_SITE"):
         return Path(built).resolve()
-    if not shutil.which("npm") and os.environ.get("CI") != "true":
-        pytest.skip("Building the site needs npm. To install it, run: sudo apt-get install npm")
-    fcntl = pytest.importorskip("fcntl")
-    # Under xdist, the workers' folders have a common parent, and the first worker builds the site for all of them.
-    base = tmp_path_factory.getbasetemp()
-    folder = base.parent if "PYTEST_XDIST_WORKER" in os.environ else base
-    target, problems = folder / "site", folder / "site-problems.txt"
-    with (folder / "site.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not problems.exists():
-            command = [sys.executable, "docs/site/build.py", target]
-            result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-            problems.write_text(result.stderr + (f"Exit status {result.returncode}" if result.returncode else ""))
-    assert problems.read_text() == ""
-    return target
+    require("posix", "npm")
+    folder = built_once("website", build_site)
+    assert (folder / "problems.txt").read_text(encoding="utf-8") == ""
+    return folder / "site"
 
 
 @pytest.fixture(scope="session")
@@ -63,20 +58,3 @@ def site_url(site: Path) -> Iterator[str]:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}{BASE_PATH}"
         server.shutdown()
-
-
-@pytest.fixture(scope="module")
-def browser(chromium: str) -> Iterator[Browser]:
-    """Yield a browser for one test file. Playwright's event loop must not stay running during unrelated tests."""
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        yield browser
-        browser.close()
-
-
-@pytest.fixture
-def page(browser: Browser) -> Iterator[Page]:
-    """Yield a blank page with its own storage."""
-    with browser.new_context() as context:
-        context.set_default_timeout(TIMEOUT_MS)
-        yield context.new_page()

@@ -1,0 +1,69 @@
+"""A pytest plugin with the fixtures for all tests that drive Chromium."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import ExitStack
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from requirements import CHROMIUM_NAMES, require
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Browser, Page
+
+TIMEOUT_MS = 180_000  # Python starts slowly in a browser on a busy machine. Only a failing test waits this long.
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if "browser" in getattr(item, "fixturenames", ()) and not item.get_closest_marker("browser"):
+        pytest.fail("This test uses a browser, so it needs the `browser` marker.", pytrace=False)
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    """Yield a browser for one test file.
+
+    It cannot serve the whole session: Playwright keeps an event loop running in this thread, so `asyncio.run` would
+    fail in later tests.
+    """
+    require("chromium")
+    from playwright.sync_api import expect, sync_playwright
+
+    expect.set_options(timeout=TIMEOUT_MS)
+    executable = next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=executable) as browser:
+        yield browser
+
+
+def open_page(browser: Browser, stack: ExitStack, **options: Any) -> Page:
+    """Open a blank page with its own storage, which stays open until the stack is closed."""
+    context = stack.enter_context(browser.new_context(**options))
+    context.set_default_timeout(TIMEOUT_MS)
+    return context.new_page()
+
+
+@pytest.fixture
+def page(browser: Browser) -> Iterator[Page]:
+    """Yield a blank page with its own storage."""
+    with ExitStack() as stack:
+        yield open_page(browser, stack)
+
+
+@pytest.fixture
+def offline_page(browser: Browser, tmp_path: Path) -> Iterator[Callable[..., Page]]:
+    """Yield a function that opens HTML in an offline page, and exposes `functions` to the page by name."""
+
+    def open_html(html: str, functions: Mapping[str, Callable[..., Any]] | None = None, **options: Any) -> Page:
+        path = tmp_path / "page.html"
+        path.write_text(html, encoding="utf-8")
+        page = open_page(browser, stack, offline=True, **options)
+        for name, function in (functions or {}).items():
+            page.expose_function(name, function)
+        page.goto(path.as_uri())
+        return page
+
+    with ExitStack() as stack:
+        yield open_html
