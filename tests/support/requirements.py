@@ -5,6 +5,7 @@ A test declares what it requires with `@pytest.mark.needs("posix")`, and a fixtu
 
 import os
 import shutil
+import socket
 import subprocess
 import sys
 from collections.abc import Callable, Generator
@@ -60,12 +61,35 @@ def sandbox_problem() -> str:
     return unavailable_reason() or ""
 
 
+def pidfd_problem() -> str:
+    from ds101.processes.pidfd import has_pidfds
+
+    return "" if has_pidfds() else "This test needs Linux 5.3 or later."
+
+
+def sock_diag_problem() -> str:
+    from ds101.proxy.sock_diag import Receiver
+
+    with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()) as client:
+        with server.accept()[0]:
+            is_reported = Receiver(client).has_read(0) is not None
+    return "" if is_reported else "This test needs a Linux that reports what a socket's receiver has read."
+
+
+def other_python(version: str) -> Requirement:
+    exists = (ROOT / f".venv-{version}" / "bin" / "python").exists()
+    return condition(exists, f".venv-{version}. To create it, install Python {version} and run `make pythons`")
+
+
 REQUIREMENTS = {
     "linux": condition(sys.platform == "linux", "Linux"),
     "posix": condition(os.name == "posix", "Linux or macOS"),
     "root": condition(os.name == "posix" and os.geteuid() == 0, "root"),
     "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
     "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
+    **{f".venv-{version}": other_python(version) for version in ("3.11", "3.12", "3.13", "3.14", "3.15")},
+    "pidfds": Requirement(pidfd_problem),
+    "sock_diag": Requirement(sock_diag_problem),
     "shared": condition((ROOT.parent / "shared").is_dir(), "sample files that are not part of the repository"),
     "bubblewrap": Requirement(sandbox_problem, is_installed_in_ci=True),
     "chromium": program("chromium", *CHROMIUM_NAMES),

@@ -49,7 +49,7 @@ GROWN = (
 )
 WATERED = "water | 7 Plant(height=3, leaf=Leaf(width=4, next=None), smaller=None)"
 REJECTED = "water crashed with Mistake: Plant.height must be an int, but it is 'high' (a str). "
-needs_lazy_annotations = pytest.mark.skipif(sys.version_info < (3, 14), reason="lazy annotations need Python 3.14")
+needs_lazy_annotations = pytest.mark.needs("python3.14")
 
 
 @pytest.mark.cluster

@@ -1,6 +1,5 @@
 """Every message arrives equal to what was sent, with the same types, in every runtime."""
 
-import sys
 from collections import Counter
 from dataclasses import InitVar, dataclass, field
 from itertools import permutations
@@ -221,7 +220,7 @@ def test_a_timer_fires_with_the_value_that_it_was_set_with():
         assert world.state("n1")["fired"] == ["n2"]
 
 
-@pytest.mark.skipif(sys.version_info < (3, 12), reason="the type statement needs Python 3.12")
+@pytest.mark.needs("python3.12")
 def test_a_recursive_type_alias_can_be_a_field():
     scope = {"Ping": Ping}
     exec("type Tree = Ping | tuple[Tree, ...] | bytes", scope)
