@@ -81,6 +81,25 @@ def other_python(version: str) -> Requirement:
     return condition(exists, f".venv-{version}. To create it, install Python {version} and run `make pythons`")
 
 
+def user_namespace_problem() -> str:
+    from autograder.sandbox import identity, probe
+
+    error = probe._probe_error(identity.Identity(identity.STUDENT, own=False))
+    return "This test needs permission to create user namespaces." if error else ""
+
+
+def own_user_problem() -> str:
+    from autograder.sandbox.identity import identities
+
+    return "" if next(identities()).own else "This test needs root, which can give a sandbox a user of its own."
+
+
+def seccomp_problem() -> str:
+    from autograder.sandbox import seccomp
+
+    return "" if seccomp.program() else "This test needs an architecture for which the sandbox has a seccomp filter."
+
+
 REQUIREMENTS = {
     "linux": condition(sys.platform == "linux", "Linux"),
     "posix": condition(os.name == "posix", "Linux or macOS"),
@@ -92,6 +111,9 @@ REQUIREMENTS = {
     "sock_diag": Requirement(sock_diag_problem),
     "shared": condition((ROOT.parent / "shared").is_dir(), "sample files that are not part of the repository"),
     "bubblewrap": Requirement(sandbox_problem, is_installed_in_ci=True),
+    "user namespaces": Requirement(user_namespace_problem),
+    "a user for each sandbox": Requirement(own_user_problem),
+    "seccomp": Requirement(seccomp_problem),
     "chromium": program("chromium", *CHROMIUM_NAMES),
     "ip": program("iproute2", "ip"),
     "make": program("make", "make"),
