@@ -100,6 +100,14 @@ def seccomp_problem() -> str:
     return "" if seccomp.program() else "This test needs an architecture for which the sandbox has a seccomp filter."
 
 
+def kernel_encryption_problem() -> str:
+    import zmq
+    from jupyter_client.manager import KernelManager
+
+    is_supported = hasattr(KernelManager, "transport_encryption") and zmq.has("curve")
+    return "" if is_supported else "This test needs a version of Jupyter that can encrypt kernel traffic."
+
+
 REQUIREMENTS = {
     "linux": condition(sys.platform == "linux", "Linux"),
     "posix": condition(os.name == "posix", "Linux or macOS"),
@@ -109,12 +117,14 @@ REQUIREMENTS = {
     **{f".venv-{version}": other_python(version) for version in ("3.11", "3.12", "3.13", "3.14", "3.15")},
     "pidfds": Requirement(pidfd_problem),
     "sock_diag": Requirement(sock_diag_problem),
+    "kernel encryption": Requirement(kernel_encryption_problem, is_installed_in_ci=True),
     "shared": condition((ROOT.parent / "shared").is_dir(), "sample files that are not part of the repository"),
     "bubblewrap": Requirement(sandbox_problem, is_installed_in_ci=True),
     "user namespaces": Requirement(user_namespace_problem),
     "a user for each sandbox": Requirement(own_user_problem),
     "seccomp": Requirement(seccomp_problem),
     "chromium": program("chromium", *CHROMIUM_NAMES),
+    "git": program("git", "git"),
     "ip": program("iproute2", "ip"),
     "make": program("make", "make"),
     "nc": program("netcat-openbsd", "nc"),

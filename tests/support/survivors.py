@@ -9,19 +9,20 @@ from collections.abc import Callable, Iterable
 import psutil
 
 TIMEOUT = 20.0  # seconds; a test fails if it waits longer
+LONG_TIMEOUT = 180.0  # The timeout for a browser or a Jupyter server, which are slow on a busy machine.
 
 
-def eventually(condition: Callable[[], object]) -> object:
+def eventually(condition: Callable[[], object], timeout: float = TIMEOUT) -> object:
     """Poll a condition until it is true or the timeout expires, and return its last value."""
-    deadline = time.monotonic() + TIMEOUT
+    deadline = time.monotonic() + timeout
     while not (value := condition()) and time.monotonic() < deadline:
         time.sleep(0.005)
     return value
 
 
-def wait_until(condition: Callable[[], object]) -> None:
+def wait_until(condition: Callable[[], object], timeout: float = TIMEOUT) -> None:
     """Poll a condition until it is true, and fail the test if the timeout expires first."""
-    assert eventually(condition), f"the condition was still false after {TIMEOUT:g} s"
+    assert eventually(condition, timeout), f"the condition was still false after {timeout:g} s"
 
 
 def survivors(processes: Iterable[psutil.Process]) -> list[psutil.Process]:
