@@ -2,7 +2,7 @@
 
 PYTHON ?= python3
 VENV := .venv
-BIN := $(VENV)/bin
+BIN := $(VENV)/$(if $(filter Windows_NT,$(OS)),Scripts,bin)
 # Put the environment on PATH, because some tools call others by name. For example, nbgrader runs `alembic`.
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 
@@ -10,12 +10,12 @@ export PATH := $(CURDIR)/$(BIN):$(PATH)
 .PHONY: help start install clean
 
 help:  ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 start:  ## open JupyterLab on chapter 00
 	@$(PYTHON) start.py
 
-install:  ## create the virtual environment
+install::  ## create the virtual environment
 	@$(PYTHON) start.py --install
 
 clean:  ## remove the environments and tool caches

@@ -4,17 +4,40 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 	--generate-hashes --no-strip-extras --no-annotate --no-header --no-emit-index-url --no-emit-find-links --quiet
 
 # Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
-PARALLEL := --numprocesses 4 --dist loadfile --no-loadscope-reorder
+WORKERS ?= 4
+PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(PYTEST_OPTIONS)
+# Without cached bytecode, every worker would compile all the tests again.
+unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: test soak grade mutants versions lint notebooks coverage pictures cli site serve package bench lock browser sandbox pythons
+# Run the selected tests in parallel, and then the ones that depend on real time, one at a time.
+define run_tests
+$(PYTEST) $(1) -m "not realtime" --numprocesses $(WORKERS)
+$(PYTEST) $(1) -m realtime
+endef
 
-test: lint browser sandbox pythons  ## run everything that CI runs
-	$(BIN)/ds101 notebooks --check
-	$(BIN)/pytest $(PARALLEL)
+.PHONY: quick test test-all test-extended soak lint lint-types lint-style tools browser sandbox pythons
+.PHONY: grade mutants counterexamples versions notebooks coverage pictures cli site serve package bench lock
 
-soak: lint browser sandbox pythons  ## run the tests with all of their repetitions (slow)
-	$(BIN)/ds101 notebooks --check
-	$(BIN)/pytest $(PARALLEL) --soak
+# `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
+ifneq ($(filter install,$(MAKECMDGOALS)),)
+install::
+	@sh .ci/javascript --install
+endif
+
+quick: install  ## run the tests that need only one process
+	$(PYTEST) --tier quick --numprocesses auto
+
+test: lint sandbox  ## run the linters and the main tests
+	$(call run_tests,--tier quick --tier standard)
+
+test-all: test  ## run everything that CI runs
+	@$(MAKE) --no-print-directory test-extended
+
+test-extended: tools  ## run the part of test-all that test leaves out
+	$(call run_tests,--tier extended)
+
+soak: tools  ## run the tests with all of their repetitions (slow): make soak SHARD=1/12
+	$(call run_tests,--soak $(if $(SHARD),--shard $(SHARD)))
 
 grade: install  ## grade the submissions for a lab: make grade LAB=lab01
 	@$(BIN)/ds101 grade $(LAB)
@@ -23,16 +46,25 @@ mutants: install  ## run mutation testing for all labs, or for one: make mutants
 	$(BIN)/python -m autograder.mutants $(LAB)
 	$(BIN)/python -m autograder.mutants --by-rule $(LAB)
 
+counterexamples: install  ## store a counterexample for each rule that has none: make counterexamples LAB=lab09
+	$(BIN)/python -m autograder.mutants --counterexamples $(LAB)
+
 versions: install  ## record the trials and points of each lab whose version was raised
 	$(BIN)/python tests/support/lab_digests.py
 
-lint: install  ## check style, formatting, types and imports
+lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources
+	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-style
+
+lint-types:  ## the part of lint that checks types
+	$(BIN)/mypy
+
+lint-style:  ## the rest of lint
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
-	$(BIN)/mypy
 	$(BIN)/lint-imports --no-logo
 	sh .ci/javascript
 	$(BIN)/check-jsonschema --builtin-schema vendor.github-workflows .github/workflows/*.yml
+	$(BIN)/ds101 notebooks --check
 
 notebooks: install  ## rebuild the notebooks that are out of date
 	$(BIN)/ds101 notebooks
@@ -67,11 +99,14 @@ lock: install  ## upgrade the dependencies and rewrite the lock files
 	@cp requirements.lock requirements-student.lock  # uv keeps the versions that are already in the output file
 	echo hatchling | $(LOCK) --extra student --output-file requirements-student.lock -
 
+tools: browser sandbox pythons  ## install the programs that test-all needs
+	@sh .ci/programs ip:iproute2 nc:netcat-openbsd npm:npm openssl:openssl
+
 browser: install  ## install Chromium for the browser tests
-	@sh .ci/browser
+	@sh .ci/programs chromium,chromium-browser,google-chrome:chromium
 
 sandbox: install  ## install bubblewrap for grading and its tests
-	@sh .ci/sandbox
+	@[ "$$(uname)" != Linux ] || sh .ci/programs bwrap:bubblewrap
 
 pythons: install  ## create an environment for each other Python version, 3.11 to 3.15
 	@$(BIN)/python .ci/pythons.py

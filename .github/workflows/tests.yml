@@ -1,4 +1,4 @@
-# Runs all of `make test` once on Linux, and the quick tests on every operating system and Python version.
+# Runs `make test-all` once on Linux, and the library's tests on every operating system and Python version.
 name: tests
 
 on:
@@ -31,14 +31,10 @@ jobs:
           node-version: 22
           cache: npm
           cache-dependency-path: docs/site/package-lock.json
-      - name: Install bubblewrap and allow user namespaces
-        run: |
-          sudo apt-get update
-          sudo apt-get install --yes bubblewrap
-          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: make test
+      - run: sudo sh .ci/ubuntu
+      - run: .ci/run
 
-  quick:
+  library:
     strategy:
       fail-fast: false
       matrix:
@@ -60,4 +56,4 @@ jobs:
           cache-dependency-path: requirements.lock
       - run: python -m pip install --require-hashes --no-deps --requirement requirements.lock
       - run: python -m pip install --no-deps --no-build-isolation --editable .
-      - run: python -m pytest -m "not notebook and not browser and not grading and not sandbox" ds101 tests
+      - run: python -m pytest --tier quick --tier standard -m "not notebook and not grading and not sandbox" ds101 tests

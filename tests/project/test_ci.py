@@ -1,4 +1,4 @@
-"""The CI workflow covers every supported Python version, and its tests can be imported on Windows."""
+"""The workflows cover every supported Python version and every soak test, and work with Windows's modules."""
 
 import os
 import shlex
@@ -12,26 +12,48 @@ import yaml
 from packaging.specifiers import SpecifierSet
 from paths import ROOT
 
+IMPORT_THE_LIBRARY = """
+import importlib, pkgutil, without_unix
+without_unix.pytest_configure()
+import ds101
+for module in pkgutil.walk_packages(ds101.__path__, "ds101."):
+    importlib.import_module(module.name)
+"""
 
-def jobs() -> dict[str, Any]:
-    return yaml.safe_load((ROOT / ".github/workflows/tests.yml").read_text(encoding="utf-8"))["jobs"]
+
+def workflow(name: str) -> dict[Any, Any]:
+    return yaml.safe_load((ROOT / f".github/workflows/{name}.yml").read_text(encoding="utf-8"))
+
+
+def run_python(*arguments: str) -> subprocess.CompletedProcess[str]:
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "tests/support")}
+    return subprocess.run([sys.executable, *arguments], cwd=ROOT, env=environment, capture_output=True, text=True)
 
 
 def test_ci_covers_every_supported_python_version():
     supported = SpecifierSet(tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["requires-python"])
-    matrix = jobs()["quick"]["strategy"]["matrix"]
+    matrix = workflow("tests")["jobs"]["library"]["strategy"]["matrix"]
     assert matrix["python"] == list(supported.filter(f"3.{minor}" for minor in range(100)))
 
 
-@pytest.mark.timeout(300)
-def test_the_quick_tests_can_be_collected_without_unix_only_modules():
-    python, *arguments = shlex.split(jobs()["quick"]["steps"][-1]["run"])
+def test_every_shard_of_the_soak_tests_runs_on_a_schedule():
+    soak = workflow("soak")
+    job = soak["jobs"]["soak"]
+    shards = job["strategy"]["matrix"]["shard"]
+    assert soak[True]["schedule"]  # YAML reads the key `on` as a Boolean.
+    assert shards == list(range(1, len(shards) + 1))
+    assert job["steps"][-1]["run"] == "make soak SHARD=${{ matrix.shard }}/${{ strategy.job-total }}"
+
+
+@pytest.mark.extended
+def test_the_tests_can_be_collected_without_unix_only_modules():
+    python, *arguments = shlex.split(workflow("tests")["jobs"]["library"]["steps"][-1]["run"])
     assert python == "python"
-    collected = subprocess.run(
-        [sys.executable, *arguments, "-p", "without_unix", "--collect-only", "-qq"],
-        cwd=ROOT,
-        env=os.environ | {"PYTHONPATH": str(ROOT / "tests/support")},
-        capture_output=True,
-        text=True,
-    )
+    collected = run_python(*arguments, "-p", "without_unix", "--collect-only", "-qq")
     assert collected.returncode == 0, collected.stdout[-5000:]
+
+
+@pytest.mark.subprocess
+def test_the_library_can_be_imported_without_unix_only_modules():
+    imported = run_python("-c", IMPORT_THE_LIBRARY)
+    assert imported.returncode == 0, imported.stderr

@@ -1,12 +1,18 @@
 """The Makefile's targets run the right commands, and report a missing tool in one line."""
 
 import os
+import re
+import shlex
 import shutil
 import subprocess
+from itertools import pairwise, product
 from pathlib import Path
 
 import pytest
 from paths import ROOT
+from tiers import DEFAULT_TIERS
+
+pytestmark = [pytest.mark.subprocess, pytest.mark.needs("posix", "make")]
 
 
 def make(*arguments: str) -> subprocess.CompletedProcess[str]:
@@ -18,18 +24,47 @@ def make(*arguments: str) -> subprocess.CompletedProcess[str]:
 def test_the_default_target_prints_the_help():
     default, explicit = make(), make("help")
     assert default.stdout == explicit.stdout
-    assert "make start      open JupyterLab on chapter 00" in explicit.stdout
-    assert "make soak       run the tests" in explicit.stdout
-    assert "make coverage   list the syllabus topics" in explicit.stdout
+    assert "make start            open JupyterLab on chapter 00" in explicit.stdout
+    assert "make soak             run the tests" in explicit.stdout
+    assert "make coverage         list the syllabus topics" in explicit.stdout
 
 
 def test_make_start_uses_the_given_python():
     assert make("--dry-run", "start", "PYTHON=python3.12").stdout == "python3.12 start.py\n"
 
 
-@pytest.mark.parametrize("target", ["install", "test", "notebooks", "browser"])
+@pytest.mark.parametrize("target", ["install", "quick", "test", "test-all", "soak", "notebooks", "browser"])
 def test_the_main_targets_install_the_environment_first(target):
     assert make("--dry-run", target).stdout.startswith("python3 start.py --install\n")
+
+
+def pytest_selections(*arguments: str) -> list[tuple[set[str], str]]:
+    """Return the tiers and the marker expression of each pytest command that a target runs."""
+    commands = [shlex.split(line) for line in make("--dry-run", *arguments).stdout.splitlines() if "/pytest " in line]
+    return [(set(values_of("--tier", command)), *values_of("-m", command)) for command in commands]
+
+
+def values_of(option: str, command: list[str]) -> list[str]:
+    return [value for name, value in pairwise(command) if name == option]
+
+
+def test_make_test_all_runs_each_tier_once_with_and_once_without_the_realtime_tests():
+    selections = pytest_selections("test-all")
+    selected = sorted((tier, markers) for tiers, markers in selections for tier in tiers)
+    assert selected == sorted(product(DEFAULT_TIERS, ["realtime", "not realtime"]))
+
+
+def test_ci_runs_all_of_make_test_all():
+    targets = re.findall(r"^make (\S+)$", (ROOT / ".ci/run").read_text(), re.MULTILINE)
+    assert targets[0] == "test"
+    assert pytest_selections(*targets) == pytest_selections("test-all")
+
+
+@pytest.mark.parametrize("target", ["test-all", "soak"])
+def test_the_realtime_tests_never_run_in_parallel(target):
+    commands = [line for line in make("--dry-run", target).stdout.splitlines() if "-m realtime" in line]
+    assert commands
+    assert not [command for command in commands if "--numprocesses" in command]
 
 
 @pytest.fixture
@@ -46,13 +81,13 @@ def ordinary_user(tmp_path: Path) -> str:
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
 def test_a_missing_browser_is_reported_in_one_line_and_fails_only_in_ci(ordinary_user, ci, status):
     result = subprocess.run(
-        ["sh", str(ROOT / ".ci/browser")],
+        ["sh", str(ROOT / ".ci/programs"), "no-such-shell,sh:dash", "chromium,google-chrome:chromium"],
         env={"PATH": ordinary_user, "CI": ci},
         capture_output=True,
         text=True,
         check=False,
     )
     assert result.stdout == (
-        "Skipping the browser tests, which need Chromium. To install it, run: sudo apt-get install chromium\n"
+        "Skipping the checks that need chromium. To install it, run: sudo apt-get install chromium\n"
     )
     assert result.returncode == status

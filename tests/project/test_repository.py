@@ -13,6 +13,7 @@ from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 from paths import ROOT
+from requirements import require
 
 import ds101
 
@@ -20,9 +21,20 @@ PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
 EXTRAS = PROJECT["optional-dependencies"]
 
 
-def tracked() -> list[Path]:
-    listing = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, text=True, check=True)
-    paths = [ROOT / name for name in listing.stdout.split("\0") if name]
+@pytest.fixture(scope="module")
+def tracked(tmp_path_factory: pytest.TempPathFactory) -> list[Path]:
+    """Return the project's files. In a copy without a repository, these are the files that Git would not ignore."""
+    require("git")
+    listing = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, text=True).stdout
+    if not listing:
+        empty = tmp_path_factory.mktemp("repository")
+        subprocess.run(["git", "init", "--quiet", empty], check=True)
+        git = ["git", f"--git-dir={empty / '.git'}", f"--work-tree={ROOT}"]
+        listing = subprocess.check_output(
+            [*git, "ls-files", "-z", "--others", "--exclude-standard"], cwd=ROOT, text=True
+        )
+    paths = [ROOT / name for name in listing.split("\0") if name]
+    assert ROOT / "README.md" in paths
     return [path for path in paths if path.is_file()]
 
 
@@ -67,13 +79,9 @@ def test_a_lock_file_has_a_hash_for_every_pin_and_no_urls(name):
 @pytest.mark.parametrize("name", ["Makefile", "maintain.mk"])
 def test_every_make_target_has_help_text(name):
     makefile = (ROOT / name).read_text()
-    targets = re.search(r"^\.PHONY: (.*)$", makefile, re.M)[1].split()
-    documented = re.findall(r"^([a-z]+):.*## \S", makefile, re.M)
+    targets = " ".join(re.findall(r"^\.PHONY: (.*)$", makefile, re.M)).split()
+    documented = re.findall(r"^([a-z-]+):.*## \S", makefile, re.M)
     assert sorted(documented) == sorted(targets)
-
-
-def test_ci_runs_make_test():
-    assert "make test" in (ROOT / ".ci/run").read_text()
 
 
 FORBIDDEN = {
@@ -88,11 +96,12 @@ FORBIDDEN = {
 BASE64 = re.compile(r"[A-Za-z0-9+/=]{100,}")  # Encoded images and traces can match a forbidden pattern by chance.
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize("kind", FORBIDDEN)
-def test_no_tracked_file_contains_forbidden_text(kind):
+def test_no_tracked_file_contains_forbidden_text(kind, tracked):
     matches = []
-    for path in tracked():
-        if path.suffix in {".png", ".ico"}:
+    for path in tracked:
+        if path.suffix in {".png", ".ico", ".xz"}:
             continue
         for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
             if FORBIDDEN[kind].search(BASE64.sub("", line)):
@@ -100,10 +109,11 @@ def test_no_tracked_file_contains_forbidden_text(kind):
     assert matches == []
 
 
-def test_relative_links_in_markdown_files_point_to_existing_files():
+@pytest.mark.subprocess
+def test_relative_links_in_markdown_files_point_to_existing_files(tracked):
     broken = []
     site = ROOT / "docs/site"  # test_site.py checks these links in the built pages.
-    for page in [path for path in tracked() if path.suffix == ".md" and path.parent != site]:
+    for page in [path for path in tracked if path.suffix == ".md" and path.parent != site]:
         # A chapter's links are relative to its notebook, which is one folder above its source.
         base = page.parent.parent if page.parent.name == "source" else page.parent
         text = re.sub(r"```.*?```", "", page.read_text(encoding="utf-8"), flags=re.S)

@@ -16,6 +16,7 @@ import pytest
 from paths import ROOT
 
 CHROMIUM_NAMES = ("chromium", "chromium-browser", "google-chrome")
+expected_skips: set[str] = set()
 
 
 @dataclass(frozen=True)
@@ -29,10 +30,6 @@ class Requirement:
 
     problem: Callable[[], str]
     is_installed_in_ci: bool = False
-
-
-class UnmetRequirement(pytest.skip.Exception):
-    """The only kind of skip that does not fail a test."""
 
 
 def condition(is_met: bool, description: str) -> Requirement:
@@ -144,13 +141,13 @@ def problem_with(name: str) -> str:
 
 def require(*names: str) -> None:
     """Skip the current test unless the requirements are met. In CI, a missing program fails the test instead."""
-    __tracebackhide__ = True
     is_linux_ci = os.environ.get("CI") == "true" and sys.platform == "linux"
     for name in names:
         if problem := problem_with(name):
             if is_linux_ci and REQUIREMENTS[name].is_installed_in_ci:
                 pytest.fail(problem)
-            raise UnmetRequirement(problem, _use_item_location=True)
+            expected_skips.add(problem)
+            pytest.skip(problem)
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -166,7 +163,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtest_makereport(call: pytest.CallInfo) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     report = yield
-    if report.skipped and not (call.excinfo and call.excinfo.errisinstance(UnmetRequirement)):
+    if report.skipped and not (call.excinfo and str(call.excinfo.value) in expected_skips):
         fail_for_skipping(report)
     return report
 

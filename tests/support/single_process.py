@@ -7,13 +7,15 @@ import os
 import subprocess
 import sys
 import traceback
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from multiprocessing.process import BaseProcess
 from typing import Any
 
 import pytest
 from paths import ROOT
 from tiers import tier_of
+
+from ds101.processes.launcher import Launcher
 
 MESSAGE = "This test starts a process, so it needs a marker such as `cluster` or `subprocess`. See CONTRIBUTING.md."
 started: list[str] = []
@@ -30,21 +32,25 @@ def is_system_probe(command: Any) -> bool:
     return is_library and sys.executable not in str(command)
 
 
+def recording(method: Callable[..., None]) -> Callable[..., None]:
+    def record_and_call(*arguments: Any) -> None:
+        started.append(method.__qualname__)
+        method(*arguments)
+
+    return record_and_call
+
+
 def watch_for_processes(patch: pytest.MonkeyPatch) -> None:
     create_popen = subprocess.Popen.__init__
-    start_process = BaseProcess.start
 
     def create_and_record(self: subprocess.Popen, args: Any, *others: Any, **options: Any) -> None:
         if not is_system_probe(args):
             started.append("subprocess")
         create_popen(self, args, *others, **options)
 
-    def start_and_record(self: BaseProcess) -> None:
-        started.append("multiprocessing")
-        start_process(self)
-
     patch.setattr(subprocess.Popen, "__init__", create_and_record)
-    patch.setattr(BaseProcess, "start", start_and_record)
+    patch.setattr(BaseProcess, "start", recording(BaseProcess.start))
+    patch.setattr(Launcher, "spawn", recording(Launcher.spawn))  # The supervisor may be running already.
 
 
 def watched_phase(item: pytest.Item) -> Generator[None, None, None]:

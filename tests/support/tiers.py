@@ -4,7 +4,9 @@ CONTRIBUTING.md describes the tiers.
 """
 
 import argparse
+import gc
 import re
+from collections.abc import Generator
 from functools import cache
 from pathlib import Path
 
@@ -52,6 +54,8 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def tier_of(item: pytest.Item) -> str:
+    if isinstance(item, pytest.DoctestItem):
+        return "standard"  # A doctest cannot have markers, and some of them start processes.
     names = {marker.name for marker in item.iter_markers()}
     return next((tier for tier, markers in TIER_MARKERS.items() if names.intersection(markers)), "quick")
 
@@ -66,21 +70,39 @@ def runs_only_realtime_tests(config: pytest.Config) -> bool:
 
 
 @cache
+def source_of(path: Path) -> str:
+    return path.read_text(encoding="utf-8")
+
+
 def mentions(path: Path, marker: str) -> bool:
-    return f"mark.{marker}" in path.read_text(encoding="utf-8")
+    return f"mark.{marker}" in source_of(path)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """Leave out the files that cannot contain a selected test, because importing all of them takes seconds."""
-    if runs_only_realtime_tests(config):
-        markers = ("realtime",)
-    elif selected_tiers(config) == {"extended"}:
-        markers = TIER_MARKERS["extended"]
-    else:
-        return None
-    if collection_path.suffix == ".py" and not any(mentions(collection_path, marker) for marker in markers):
+    if collection_path.suffix == ".py" and not may_have_selected_tests(collection_path, config):
         return True
-    return None
+    return None  # False would overrule the other plugins.
+
+
+def may_have_selected_tests(path: Path, config: pytest.Config) -> bool:
+    if runs_only_realtime_tests(config):
+        return mentions(path, "realtime")
+    if selected_tiers(config) == {"extended"}:
+        return any(mentions(path, marker) for marker in TIER_MARKERS["extended"])
+    # Unless a package is imported before its modules, pytest executes a module twice if the package imports it too.
+    return path.name.startswith(("test_", "__init__")) or ">>>" in source_of(path)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection() -> Generator[None, object, object]:
+    """Keep the garbage collector from scanning the modules and tests, both now and in every later collection."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 @pytest.hookimpl(tryfirst=True)

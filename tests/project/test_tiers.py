@@ -1,0 +1,127 @@
+"""The suite's own plugins select every test exactly once, and let none be skipped unnoticed."""
+
+import os
+import re
+import subprocess
+import sys
+import textwrap
+
+import pytest
+from paths import ROOT
+
+pytestmark = pytest.mark.subprocess
+
+PLUGINS = ("tiers", "requirements", "single_process", "slowest_first")
+ONE_OF_EACH = """
+    def test_quick(): pass
+
+    @pytest.mark.cluster
+    def test_standard(): pass
+
+    @pytest.mark.realtime
+    def test_realtime(): pass
+
+    @pytest.mark.cluster
+    @pytest.mark.browser
+    def test_extended(): pass
+
+    @pytest.mark.browser
+    @pytest.mark.soak
+    def test_soak(): pass
+"""
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Return a function that runs pytest with our plugins on a test file, and returns the completed process."""
+
+    def run_pytest(source, *options, ci=""):
+        (tmp_path / "test_sample.py").write_text("import pytest\n" + textwrap.dedent(source))
+        plugins = [f"-p{name}" for name in PLUGINS]
+        environment = os.environ | {
+            "PYTHONPATH": str(ROOT / "tests/support"),
+            "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+            "PATH": str(tmp_path),
+            "CI": ci,
+        }
+        command = [sys.executable, "-m", "pytest", "-v", *plugins, *options]
+        return subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
+
+    return run_pytest
+
+
+def outcomes(result):
+    return dict(re.findall(r"^test_sample.py::test_(\w+) ([A-Z]+)", result.stdout, re.MULTILINE))
+
+
+@pytest.mark.parametrize(
+    ("options", "selected"),
+    [
+        ((), "quick standard realtime extended"),
+        (("--tier=quick",), "quick"),
+        (("--tier=standard", "-m", "realtime"), "realtime"),
+        (("--tier=extended",), "extended"),
+        (("--soak", "--shard=1/2"), "quick realtime soak"),
+        (("--soak", "--shard=2/2"), "standard extended"),
+        (("--tier=extended", "-m", "realtime"), ""),
+    ],
+)
+def test_options_select_tests_and_deselect_the_rest(run, options, selected):
+    result = run(ONE_OF_EACH, *options)
+    assert outcomes(result) == dict.fromkeys(selected.split(), "PASSED")
+    assert result.returncode == 0
+
+
+def test_a_shard_that_does_not_exist_is_refused(run):
+    assert "expected K/N with K between 1 and N, such as 2/8, but got '3/2'" in run("", "--shard=3/2").stderr
+
+
+def test_a_marker_that_a_search_of_the_file_would_miss_is_refused(run):
+    source = """
+        @getattr(pytest.mark, "extended")
+        def test_hidden(): pass
+    """
+    assert "write `pytest.mark.extended` in the test's own file" in run(source, "--tier=quick").stderr
+
+
+@pytest.mark.needs("linux")
+@pytest.mark.parametrize(("ci", "missing_program"), [("", "SKIPPED"), ("true", "ERROR")])
+def test_only_a_listed_requirement_may_skip_a_test(run, ci, missing_program):
+    source = """
+        def test_call(): pytest.skip("no reason")
+
+        @pytest.mark.skipif(True, reason="no reason")
+        def test_marker(): pass
+
+        @pytest.mark.needs("linux")
+        def test_met(): pass
+
+        @pytest.mark.needs("conda-forge")
+        def test_optional(): pass
+
+        @pytest.mark.needs("npm")
+        def test_program(): pass
+    """
+    expected = {"call": "FAILED", "marker": "ERROR", "met": "PASSED", "optional": "SKIPPED", "program": missing_program}
+    assert outcomes(run(source, ci=ci)) == expected
+
+
+def test_a_file_may_not_skip_itself(run):
+    result = run("pytest.importorskip('no_such_package')")
+    assert "Unexpected skip" in result.stdout
+    assert result.returncode != 0
+
+
+def test_a_quick_test_may_not_start_a_process(run):
+    source = """
+        import subprocess, sys
+        from ds101.processes import spawn
+
+        @pytest.mark.cluster
+        def test_marked(): spawn(int).wait()
+
+        def test_spawn(): spawn(int).wait()
+
+        def test_subprocess(): subprocess.run([sys.executable, "-c", ""])
+    """
+    assert outcomes(run(source)) == {"marked": "PASSED", "spawn": "FAILED", "subprocess": "FAILED"}
