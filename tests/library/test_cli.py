@@ -18,10 +18,12 @@ def command(*arguments: str, folder: Path = ROOT) -> subprocess.CompletedProcess
     return subprocess.run([script, *arguments], cwd=folder, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.subprocess
 def test_the_version_option_prints_the_version():
     assert command("--version").stdout == f"ds101 {ds101.__version__}\n"
 
 
+@pytest.mark.subprocess
 def test_without_arguments_the_help_lists_the_commands_by_audience():
     output = command().stdout
     assert "Rebuild the notebooks whose text sources" in output
@@ -46,12 +48,14 @@ def test_a_rebuild_can_be_forced_with_either_option_name(monkeypatch, options, f
     assert calls == [forced]
 
 
+@pytest.mark.subprocess
 def test_building_outside_a_clone_gives_a_one_line_error(tmp_path):
     result = command("notebooks", folder=tmp_path)
     assert result.returncode == 1
     assert result.stderr == f"{tmp_path} is not inside a clone of ds101. Change to your clone and try again.\n"
 
 
+@pytest.mark.subprocess
 def test_the_error_for_an_unknown_notebook_lists_the_available_ones():
     result = command("notebooks", "lab99")
     assert result.returncode == 1

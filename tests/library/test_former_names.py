@@ -88,6 +88,7 @@ def test_a_submodule_that_never_existed_is_not_found(shed):
         importlib.import_module("shed.things.hammer")
 
 
+@pytest.mark.subprocess
 def test_an_old_module_can_be_run(shed):
     code = (
         "import runpy, sys; from ds101 import former_names;"

@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 PROGRAM = """
 import pickle, sys
 from ds101 import checks, draw, trials
@@ -15,5 +17,6 @@ assert pickle.loads(pickle.dumps(draw)) is draw
 """
 
 
+@pytest.mark.subprocess
 def test_importing_a_submodule_first_does_not_hide_the_function_of_the_same_name():
     subprocess.run([sys.executable, "-c", PROGRAM], check=True, timeout=120)

@@ -45,6 +45,7 @@ def thorough(examples: int) -> Any:
     return settings(max_examples=examples, deadline=None, derandomize=True, database=None, suppress_health_check=checks)
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))
 def test_sequential_consistency_agrees_with_a_brute_force_oracle(name: str, count: Count) -> None:
@@ -64,6 +65,7 @@ def test_sequential_consistency_agrees_with_a_brute_force_oracle(name: str, coun
     assert {(True, True), (False, False)} <= seen
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_session_guarantees_and_causal_consistency_agree_with_brute_force_oracles(count: Count) -> None:
     seen: set[tuple[str, Verdict]] = set()
@@ -100,6 +102,7 @@ def expected_verdict(explained: bool, reads_only: bool) -> Verdict:
     return HOLDS if explained else BROKEN if reads_only else INCONCLUSIVE
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_stronger_guarantees_imply_weaker_ones(count: Count) -> None:
     @thorough(count(200, 10_000))

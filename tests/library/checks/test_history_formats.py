@@ -81,6 +81,7 @@ def outcome_of(text: str, model: str, file: Path, **options: Any) -> str:
     return str(result.verdict.value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", OPERATIONS)
 def test_the_same_history_gets_the_same_verdict_in_every_format(model: str, count: Count, tmp_path: Path) -> None:
     seen: Counter[str] = Counter()
@@ -159,6 +160,7 @@ def test_a_long_run_of_one_token_takes_memory_in_proportion_to_its_length(filler
     assert peak_bytes(lambda: jepsen.parse(text)) < 6 * len(text)
 
 
+@pytest.mark.slow
 def test_the_memory_for_a_run_of_reads_grows_linearly() -> None:
     short, long = (jepsen.parse(FORMATS["text"](done("write", 1) + done("read", 1) * n)) for n in (1_000, 8_000))
     assert peak_bytes(lambda: linearizable(long, Register())) < 11 * peak_bytes(lambda: linearizable(short, Register()))

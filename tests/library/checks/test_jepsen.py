@@ -273,6 +273,7 @@ def test_an_exported_history_uses_the_models_operation_names() -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("name", sorted(set(MODELS) - {"map"}))
 def test_exporting_and_importing_a_history_preserves_its_verdict(

@@ -231,6 +231,7 @@ def python(*arguments: Any, **options: Any) -> subprocess.CompletedProcess[bytes
     return subprocess.run([sys.executable, *arguments], env=environment, stderr=subprocess.PIPE, check=False, **options)
 
 
+@pytest.mark.subprocess
 def test_output_in_code_page_1252_uses_replacements(tmp_path: Path) -> None:
     (tmp_path / "history").write_text(WRITE + READ % '"猫"', encoding="utf-8")
     result = python("-m", "ds101", "judge", tmp_path / "history")
@@ -242,6 +243,7 @@ def test_output_in_code_page_1252_uses_replacements(tmp_path: Path) -> None:
     assert python("-c", node_output).stdout.strip().endswith(b"OK")
 
 
+@pytest.mark.subprocess
 def test_a_reader_that_closes_the_pipe_does_not_change_the_exit_code(tmp_path: Path) -> None:
     (tmp_path / "history").write_text(WRITE)
     reading, writing = os.pipe()

@@ -40,6 +40,7 @@ def thorough(examples: int) -> Any:
     return settings(max_examples=examples, deadline=None, derandomize=True, database=None, suppress_health_check=checks)
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))
 def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Count) -> None:
@@ -57,6 +58,7 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     assert seen == {True, False}
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", ["blind", "register", "queue", "lock"])
 def test_the_first_violation_is_the_earliest_return_that_breaks_the_history(name: str, count: Count) -> None:
@@ -106,6 +108,7 @@ class WithoutEffects(Model):
         return self.inner.translate(operation)
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))
 def test_declared_effects_do_not_change_the_verdict(name: str, count: Count) -> None:
@@ -308,6 +311,7 @@ def test_exceeding_the_memory_budget_is_inconclusive_even_if_steps_remain() -> N
     assert "within 5,000,000 steps" not in result.headline
 
 
+@pytest.mark.slow
 def test_the_search_stays_within_its_memory_budget() -> None:
     tracemalloc.start()
     try:

@@ -197,6 +197,7 @@ def test_a_history_in_which_nothing_committed_is_inconclusive(history: list[Oper
     assert {check_isolation(history, level).verdict for level in LEVELS} == {Verdict.INCONCLUSIVE}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("generate", "quick"), [(small_history, 1_000), (blind_writes, 150)])
 def test_every_level_agrees_with_a_brute_force_oracle(generate: Any, quick: int, count: Count) -> None:
     verdicts: Counter[tuple[str, bool]] = Counter()
@@ -254,6 +255,7 @@ def test_the_witness_for_snapshot_isolation_says_which_snapshot_was_read() -> No
     assert repr(result.evidence[1]).endswith("(snapshot taken before 1)")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("write", ["append", "w"])
 @pytest.mark.parametrize(
     ("level", "lag"), [(RC, 0), (SI, 0), (SI, 20), (SERIALIZABLE, 20), (STRICT, 0)], ids=lambda value: str(value)
@@ -295,6 +297,7 @@ def long_session(size: int) -> list[Operation]:
     return [transaction("ada", [step], 2 * n, 2 * n + 1) for n, step in enumerate(steps)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("build", "verdict"),
     [

@@ -3,6 +3,7 @@
 import itertools
 import xml.etree.ElementTree as ET
 
+import pytest
 from draw_samples import chatter
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -36,6 +37,7 @@ def events(draw: st.DrawFn) -> list[Event]:
     return result
 
 
+@pytest.mark.slow
 @settings(max_examples=50, deadline=None)
 @given(events(), st.booleans(), st.sampled_from([None, 1, 5]), st.integers(0, 3))
 def test_any_trace_can_be_rendered_as_svg_text_and_html(

@@ -351,6 +351,7 @@ def test_the_label_of_a_huge_message_is_truncated():
     assert len(picture.layout.places[4].lines) <= 6
 
 
+@pytest.mark.subprocess
 def test_the_same_trace_gives_the_same_bytes_in_another_interpreter():
     code = (
         "from draw_samples import SAMPLES; from ds101.draw import as_html; import hashlib;"

@@ -126,6 +126,7 @@ def test_a_search_with_a_zero_time_limit_stops_immediately():
     assert result.why == "the time limit of 0 s was reached"
 
 
+@pytest.mark.slow
 def test_memory_is_bounded():
     """Each state holds more data than the last, so the search must stop at its memory limit."""
 
@@ -153,7 +154,8 @@ print(explore(election.Election, 3, timers=6, crashes=3, states=100_000_000).why
 """
 
 
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no ulimit")
+@pytest.mark.subprocess
+@pytest.mark.needs("posix")
 def test_a_search_under_ulimit_returns_a_result_instead_of_crashing():
     command = [sys.executable, "-c", UNDER_ULIMIT, str(SUPPORT)]
     process = subprocess.run(command, capture_output=True, text=True, check=True)
@@ -169,6 +171,7 @@ def test_invalid_options_are_rejected():
 # Shortest counterexamples after random walks
 
 
+@pytest.mark.slow
 def test_the_search_shortens_a_counterexample_from_a_walk():
     """The space is large enough for walks to run. The search then finds the shortest run within their depth."""
     result = explore(paxos.WithoutPromiseCheck, 3, invariants=paxos.at_most_one_value_is_chosen, timers=3)
@@ -193,6 +196,7 @@ def test_a_counterexample_from_a_walk_is_reported_even_if_the_search_reaches_its
             assert not paxos.at_most_one_value_is_chosen(replay(paxos.WithoutPromiseCheck, shorter, 3).view)
 
 
+@pytest.mark.slow
 def test_a_counterexample_from_a_walk_can_be_replayed_under_symmetry():
     class Unstable(Counter):
         def start(self):
@@ -379,6 +383,7 @@ def test_only_a_long_search_shows_a_progress_line():
     console.file.close()
 
 
+@pytest.mark.subprocess
 def test_no_progress_is_shown_without_a_terminal():
     script = (
         "from ds101.explorer.progress import Progress\n"
@@ -427,6 +432,7 @@ show(explore(register.ReadsTooFew, 3, invariants=register.no_stale_read, network
 """
 
 
+@pytest.mark.subprocess
 def test_a_search_gives_the_same_result_under_every_hash_seed():
     outputs = set()
     for seed in ("0", "77"):

@@ -87,6 +87,7 @@ def test_the_published_count_with_symmetry_results_from_unbroken_ties():
     assert len(seen) == 665
 
 
+@pytest.mark.slow
 def test_single_decree_paxos_has_the_published_number_of_states():
     """The count is 16,668 for two clients and three servers on a multiset network, as in Stateright.
 
@@ -100,6 +101,7 @@ def test_single_decree_paxos_has_the_published_number_of_states():
     assert (result.verdict, result.exhausted, result.states) == (Verdict.HOLDS, True, 16_668)
 
 
+@pytest.mark.slow
 def test_clients_that_can_wait_add_states_to_paxos():
     """The count is 22,041, because a client can wait before each call, and waiting is a separate state.
 
@@ -114,6 +116,7 @@ def test_clients_that_can_wait_add_states_to_paxos():
     assert (result.exhausted, result.states) == (True, 22_041)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
 def test_symmetry_gives_the_same_result_with_up_to_six_times_fewer_states(network: str):
     plain, reduced = (

@@ -158,6 +158,7 @@ def test_a_thousand_events_take_little_space() -> None:
     assert len(trace.play()._repr_html_()) < 30_000
 
 
+@pytest.mark.cluster
 def test_a_counterexample_and_a_failed_check_can_be_played() -> None:
     result = explore(Counter, 2, invariants={"small": lambda view: view.state("n1")["count"] < 2}, states=1_000)
     assert result.violation is not None

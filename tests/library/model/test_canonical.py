@@ -160,6 +160,7 @@ def test_a_value_that_cannot_be_compared_is_rejected(value: Any):
         Codec().encode(value)
 
 
+@pytest.mark.subprocess
 def test_canonical_values_are_the_same_in_every_interpreter():
     script = (
         "from ds101.canonical import Codec\n"

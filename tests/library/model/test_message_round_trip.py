@@ -26,6 +26,7 @@ def examples(strategy, count):
     return drawn
 
 
+@pytest.mark.slow
 @settings(max_examples=300)
 @given(messages())
 def test_a_message_of_a_generated_type_survives_encoding(message):
@@ -121,6 +122,7 @@ def test_unions_keep_the_encoding_that_stored_traces_and_replay_lines_use(annota
     assert codec_of(annotation).encode(value) == wire
 
 
+@pytest.mark.slow
 @given(
     messages(), st.sampled_from([{"$member": 9, "value": 1}, {"$member": [], "value": 1}, [[[], 1]], [{}], [True, 1]])
 )

@@ -226,6 +226,7 @@ def test_custom_validation_also_runs_on_decoded_messages():
 # Encoding
 
 
+@pytest.mark.slow
 @given(everything)
 def test_a_round_trip_preserves_the_values_and_types_of_all_fields(message):
     decoded = over_the_wire(message)
@@ -235,6 +236,7 @@ def test_a_round_trip_preserves_the_values_and_types_of_all_fields(message):
         assert type(received) is type(sent), field.name
 
 
+@pytest.mark.slow
 @given(st.sets(text, max_size=6), st.randoms())
 def test_equal_sets_encode_to_equal_bytes(names, random):
     class Members(Message):
@@ -246,6 +248,7 @@ def test_equal_sets_encode_to_equal_bytes(names, random):
     assert first == second
 
 
+@pytest.mark.subprocess
 def test_the_encoding_of_a_set_does_not_depend_on_the_hash_seed():
     script = (
         "import msgspec; from ds101 import Message; from ds101.model.messages import encode\n"
@@ -439,6 +442,7 @@ def test_a_class_can_be_pickled_after_ds101_and_msgspec_have_used_it():
     assert cloudpickle.loads(dump(Local)) is Local
 
 
+@pytest.mark.subprocess
 def test_a_class_works_the_same_way_in_another_process():
     class Local(Message):
         name: str

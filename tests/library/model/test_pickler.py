@@ -71,6 +71,7 @@ class Halver(Node):
         return halve.number / 0 if halve.number else self.storage["box"].halved()
 
 
+@pytest.mark.subprocess
 def test_the_error_of_a_process_names_the_file():
     with pytest.raises(NodeError, match=HERE + "inner:  return 1 / 0"):
         with spawn(divide) as process:
@@ -85,9 +86,11 @@ def test_the_error_of_a_node_names_the_file(world, number, method):
         running.call("n1", Halve(number))
 
 
+@pytest.mark.needs("linux")
 def test_the_error_of_a_solution_names_the_file_inside_a_sandbox():
-    solution_in = pytest.importorskip("autograder.inside.solution", reason="a student's copy has no autograder")
-    solution = solution_in.Solution(dump({"divide": divide}), {__file__: "cell [7]"})
+    from autograder.inside.solution import Solution
+
+    solution = Solution(dump({"divide": divide}), {__file__: "cell [7]"})
     with pytest.raises(ZeroDivisionError) as caught:
         solution.parts["divide"]()
     file, _, function = solution.raised(caught.value).location

@@ -27,6 +27,7 @@ def types_in(value):
     return (type(value), [types_in(item) for item in value]) if isinstance(value, list | tuple) else type(value)
 
 
+@pytest.mark.slow
 @settings(max_examples=200, derandomize=True)
 @given(VALUES, st.sampled_from([Any, Any | None, str | dict | object]))
 def test_a_value_arrives_equal_and_with_the_same_types(value, annotation):

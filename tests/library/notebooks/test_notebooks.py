@@ -49,6 +49,7 @@ assert add(20, 2) == 22
 '''
 
 
+@pytest.mark.subprocess
 def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
     settings = '"grade": true, "grade_id": "c", "locked": true, "schema_version": 3, "solution": false'
     code = 'if False:\n    check("lab01", encode)\n'
@@ -62,6 +63,7 @@ def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
         list(build(root))
 
 
+@pytest.mark.subprocess
 def test_a_notebook_with_older_widgets_is_out_of_date(root):
     text = "# Asked\n\n```{code-cell}\nfrom ds101.widgets import predict\npredict('Which?', 1, 2)\n```\n"
     (root / "course/source/00-asked.md").write_text(text)

@@ -237,6 +237,7 @@ EVERY_FAULT = (
 )  # fmt: skip
 
 
+@pytest.mark.slow
 @settings(max_examples=8, derandomize=True, deadline=None)
 @given(st.integers())
 def test_a_generated_trial_ends_without_faults_and_its_line_replays_the_same_run(seed):

@@ -67,6 +67,7 @@ def adds_up(run: Run) -> CheckResult:
     return holds() if run.states["n1"]["total"] == expected else broken(f"The total should be {expected}.")
 
 
+@pytest.mark.slow
 def test_a_buggy_election_fails_and_a_correct_one_passes() -> None:
     result = first_failure(Forgetful, one_leader_per_term, fault_trials(100))
     assert result.verdict is Verdict.BROKEN
@@ -91,6 +92,7 @@ def test_a_replay_line_reproduces_the_run_event_by_event(tmp_path: Path) -> None
     assert Counterexample.load(tmp_path / "failure.json", Forgetful, one_leader_per_term).answer == first.answer
 
 
+@pytest.mark.slow
 def test_a_safety_violation_shrinks_to_a_minimal_interleaving() -> None:
     result = first_failure(Forgetful, one_leader_per_term, fault_trials(100))
     assert result.trial is not None
