@@ -21,6 +21,7 @@ from ds101.errors import Mistake
 from ds101.history import Operation
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, TypeRegistry
+from ds101.processes.event_loop import close_server
 from ds101.processes.interrupts import InterruptSafeLock
 from ds101.trace import base_name
 from ds101.world.effects import OutgoingMessage, outgoing
@@ -159,7 +160,7 @@ class Clients:
     def close(self) -> None:
         """Close the port and all connections."""
         if self._server is not None:
-            self._server.close()
+            close_server(self._server)
         for transport in list(self._incoming):
             transport.abort()
         self.outbound.close()

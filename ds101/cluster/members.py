@@ -17,6 +17,7 @@ from ds101.cluster.control import Channel
 from ds101.errors import LaunchError, NodeError, Timeout, Unreachable
 from ds101.model.node import Node
 from ds101.processes import Process
+from ds101.processes.event_loop import close_server
 from ds101.world.engine import Condition
 from ds101.world.name_validation import crashed, paused
 
@@ -202,7 +203,7 @@ class Members:
     def close(self) -> None:
         """Close the port and all connections."""
         if self._server is not None:
-            self._server.close()
+            close_server(self._server)
         for channel in list(self._channels):
             if channel.transport is not None:
                 channel.transport.abort()

@@ -56,7 +56,8 @@ class ClusterState(RealTimeWaits):
 
     def live_members(self) -> list[Member]:
         """Return the nodes that have not crashed."""
-        return [member for member in self.members.by_id.values() if not member.dead]
+        members = list(self.members.by_id.values())  # After a failed launch, the loop thread may still be adding some.
+        return [member for member in members if not member.dead]
 
     def address_of(self, name: str) -> Address:
         """Return the address on which a node listens."""

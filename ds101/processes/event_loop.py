@@ -24,3 +24,15 @@ class PreciseEventLoop(asyncio.SelectorEventLoop):
     def time(self) -> float:
         """Return the loop's time in seconds."""
         return time.perf_counter()
+
+
+def close_server(server: asyncio.Server) -> None:
+    """Stop accepting connections at once, and close the server in the next iteration of its `PreciseEventLoop`.
+
+    asyncio accepts a socket in one iteration and gives it to a protocol in the next. If the server is closed in
+    between, that second step fails, and the socket stays open until it is garbage collected.
+    """
+    loop = server.get_loop()
+    for listener in server.sockets:
+        loop.remove_reader(listener.fileno())
+    loop.call_soon(server.close)

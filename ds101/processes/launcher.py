@@ -105,7 +105,9 @@ def preload(module: str) -> None:
 
 def release_disks(prefix: str) -> None:
     """Delete the disks whose names start with `prefix`."""
-    Launcher.current().command("release_disks", prefix)
+    launcher = Launcher._current
+    if launcher is not None and launcher.is_usable():  # Otherwise, the disks went away with their supervisor.
+        launcher.command("release_disks", prefix)
 
 
 class Launcher:
