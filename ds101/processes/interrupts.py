@@ -135,6 +135,9 @@ def _interrupt_after_finalizer() -> None:
     main = threading.main_thread().ident or 0
 
     def wait_and_interrupt() -> None:
+        # This thread usually gets its first turn just as the main thread is about to block. Python would not notice a
+        # signal that arrives at that moment until the blocking call has returned.
+        time.sleep(FINALIZER_POLL_INTERVAL)
         while _is_in_finalizer(sys._current_frames().get(main)):
             time.sleep(FINALIZER_POLL_INTERVAL)
         if sys.platform == "win32":

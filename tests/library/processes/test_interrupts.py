@@ -7,13 +7,13 @@ import queue
 import signal
 import sys
 import threading
-import time
 import weakref
 from collections.abc import Iterator
 from concurrent.futures import Future
 from types import FrameType
 
 import pytest
+from survivors import wait_until
 
 from ds101.processes.interrupts import InterruptSafeLock, OneShotEvent, done_event, uninterrupted
 
@@ -134,8 +134,7 @@ def test_a_future_can_still_be_set_after_a_wait_for_it_is_interrupted() -> None:
     event = done_event(future)
 
     def interrupt() -> None:
-        while not uninterrupted._interruptible:
-            time.sleep(0)
+        wait_until(lambda: uninterrupted._interruptible)
         os.kill(os.getpid(), signal.SIGINT)
 
     threading.Thread(target=interrupt).start()
@@ -219,7 +218,7 @@ def interrupt_immediately() -> None:
 def test_an_interrupt_in_a_finalizer_is_raised_after_it_returns(finalizer) -> None:
     def trigger_finalizer() -> None:
         weakref.finalize(Forgotten(), finalizer)
-        threading.Event().wait(60)
+        wait_until(lambda: False)  # One long wait could miss a signal that arrives just before it blocks.
 
     with pytest.raises(KeyboardInterrupt), Door():  # An open resource keeps our handler installed.
         trigger_finalizer()
