@@ -56,7 +56,7 @@ class ProcessHandle:
         """
         self.kill_requested = True
         if self.alive and self.owner == os.getpid():
-            with suppress(ProcessLookupError, psutil.NoSuchProcess):
+            with suppress(psutil.NoSuchProcess):
                 psutil.Process(self.pid).kill()
 
 

@@ -1,23 +1,19 @@
 """Other cluster tests, rerun in a separate pytest process under conditions that imitate other operating systems.
 
-Starting processes without fork, as macOS and Windows do, works on any system. The other differences are emulated by
-small programs that are not part of this project. They are expected in `shared/platforms`, next to the clone.
+The emulations are in `tests/support/platforms/`. What passes here may still fail on the real system.
 """
-
-from __future__ import annotations
 
 import os
 import subprocess
 import sys
-from collections.abc import Callable
-from pathlib import Path
 
 import pytest
-from paths import ROOT
+from inner_pytest import run_pytest
+from paths import ROOT, SUPPORT
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.cluster, pytest.mark.extended, pytest.mark.needs("linux"), pytest.mark.timeout(1800)]
 
-EMULATIONS = ROOT.parent / "shared" / "platforms"
+MACOS, OLD_LINUX, WINDOWS = (str(SUPPORT / "platforms" / name) for name in ("macos", "old_linux", "windows"))
 
 SIGNALS = "test_interrupted_start_and_end.py"  # This test sends signals that Windows does not have.
 CRASHES, PROXY = "tests/library/cluster/test_crashes.py", "tests/library/proxy/test_process.py"
@@ -46,56 +42,54 @@ SAMPLE = [  # These cover startup, crashes, restarts with storage, pauses, shutd
 ]
 
 
-def run_tests(names: list[str], *options: str, **environment: str) -> None:
-    """Run the tests with extra environment variables, and assert that they all pass."""
-    command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--timeout=600", *options, *names]
-    result = subprocess.run(
-        command, cwd=ROOT, env=os.environ | environment, capture_output=True, text=True, check=False
-    )
-    assert result.returncode == 0, result.stdout + result.stderr
+def test_clusters_work_where_processes_are_not_forked(count):
+    # The sample is left out, because the emulations of Windows and an old Linux already run it without forking.
+    run_pytest(NOTEBOOK, *[[], EVERYTHING][count(0, 1)], DS101_START_METHOD="spawn")
 
 
-@pytest.fixture
-def emulations() -> str:
-    """Provide the folder of emulations, or skip the test on machines that do not have it."""
-    if not EMULATIONS.is_dir():
-        pytest.skip(f"no emulations of other systems in {EMULATIONS}")
-    return str(EMULATIONS)
+def test_clusters_work_on_a_linux_without_process_file_descriptors():
+    run_pytest(*SAMPLE, PYTHONPATH=OLD_LINUX)
 
 
-def test_clusters_work_where_processes_are_not_forked(count: Callable[[int, int], int]) -> None:
-    run_tests([NOTEBOOK, *[SAMPLE, EVERYTHING][count(0, 1)]], DS101_START_METHOD="spawn")
+def test_clusters_work_where_a_library_does_not_survive_a_fork(count):
+    selection = "not shows_in_ps"  # The emulation does not set process titles.
+    run_pytest(*[SAMPLE, EVERYTHING][count(0, 1)], "-k", selection, PYTHONPATH=MACOS)
 
 
-OLD_LINUX = """
-import ctypes
+def test_clusters_work_without_the_signals_and_the_event_loop_of_unix(count):
+    names = [SAMPLE, [name for name in EVERYTHING if not name.endswith(SIGNALS)]][count(0, 1)]
+    run_pytest(*names, "-p", "like_windows", PYTHONPATH=WINDOWS)
 
-class CDLL(ctypes.CDLL):
-    def __getattr__(self, name):
-        return super().__getattr__(name) if name != "syscall" else refuse
 
-def refuse(*_):
-    ctypes.set_errno(38)
-    return -1
-
-ctypes.CDLL = CDLL
+KILL_AFTER_EXIT = """
+import like_windows, psutil, subprocess
+with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as child:
+    process = psutil.Process(child.pid)
+try:
+    process.kill()
+except psutil.NoSuchProcess:
+    print("no such process")
+"""
+TITLE_AFTER_FORK = """
+import os, resource, setproctitle
+resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+if not os.fork():
+    setproctitle.setproctitle("child")
+    os._exit(0)
+print("crashed" if os.WIFSIGNALED(os.wait()[1]) else "exited")
 """
 
 
-def test_clusters_work_on_a_linux_without_process_file_descriptors(tmp_path: Path) -> None:
-    (tmp_path / "sitecustomize.py").write_text(OLD_LINUX)
-    run_tests(SAMPLE, PYTHONPATH=str(tmp_path))
-
-
-def test_clusters_work_where_a_library_does_not_survive_a_fork(
-    emulations: str, count: Callable[[int, int], int]
-) -> None:
-    selection = "not shows_in_ps"  # The emulation does not set process titles.
-    run_tests([SAMPLE, EVERYTHING][count(0, 1)], "-k", selection, PYTHONPATH=f"{emulations}/like_macos")
-
-
-def test_clusters_work_without_the_signals_and_the_event_loop_of_unix(
-    emulations: str, count: Callable[[int, int], int]
-) -> None:
-    names = [SAMPLE, [name for name in EVERYTHING if not name.endswith(SIGNALS)]][count(0, 1)]
-    run_tests(names, "-p", "like_windows", PYTHONPATH=emulations)
+@pytest.mark.parametrize(
+    ("folder", "program", "expected"),
+    [
+        (MACOS, TITLE_AFTER_FORK, "crashed"),
+        (OLD_LINUX, "from ds101.processes.supervisor import START_METHOD; print(START_METHOD)", "spawn"),
+        (WINDOWS, KILL_AFTER_EXIT, "no such process"),
+    ],
+    ids=["macOS", "old Linux", "Windows"],
+)
+def test_an_emulation_behaves_like_its_system(folder, program, expected):
+    environment = os.environ | {"PYTHONPATH": folder}
+    result = subprocess.run([sys.executable, "-c", program], env=environment, capture_output=True, text=True)
+    assert result.stdout == f"{expected}\n", result.stderr
