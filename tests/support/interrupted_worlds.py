@@ -89,10 +89,10 @@ def interrupt_by_time():
         with Cluster(Ponger, n=3) as world:
             durations[phase].append(time.monotonic() - began)
             world.call("n1", Ping())
+            began = time.monotonic()
             if phase == "end":
-                began = time.monotonic()
                 before()
-                time.sleep(IDLE)
+            time.sleep(IDLE)
         durations["end"].append(time.monotonic() - began)
 
     for phase in ["first start", "start", "start", "start"]:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Any
 
 from ds101 import Call, Message, Mistake, Node, NodeError, Timeout, Timer, Unreachable, on
 from ds101.world import World
 
-SHORT_TIMEOUT = 0.3  # The timeout in seconds for calls that expect no reply.
+SHORT_TIMEOUT = 0.05  # The timeout in seconds for calls that expect no reply.
+RETRY_TIMEOUT = 0.3  # The timeout in seconds for a call whose second attempt depends on the effect of its first.
 
 
 class Move(Message):
@@ -190,7 +192,7 @@ def a_call_is_answered(world: World) -> Any:
 def a_crashed_node_is_unreachable_and_keeps_its_storage(world: World) -> Any:
     world.call("n1", Move(10))
     world.crash("n1")
-    refused = attempt(lambda: world.call("n1", Move(1), timeout=SHORT_TIMEOUT))
+    refused = attempt(lambda: world.call("n1", Move(1)))
     world.restart("n1")
     return refused, world.state("n1"), [operation.outcome for operation in world.history]
 
@@ -228,12 +230,13 @@ def overlapping_partitions_end_one_by_one(world: World) -> Any:
 
 def a_lost_reply_makes_a_retry_a_second_transfer(world: World) -> Any:
     world.drop(Moved, "n1", "ada")
-    return world.client("ada").call("n1", Move(10), timeout=SHORT_TIMEOUT, retries=1), world.state("n1")["transfers"]
+    return world.client("ada").call("n1", Move(10), timeout=RETRY_TIMEOUT, retries=1), world.state("n1")["transfers"]
 
 
 def a_refused_retry_leaves_the_outcome_of_the_first_attempt_unknown(world: World) -> Any:
     world.crash("n1", after=Move)
-    error = attempt(lambda: world.call("n1", Move(10), timeout=SHORT_TIMEOUT, retries=1))
+    error = attempt(lambda: world.call("n1", Move(10), timeout=RETRY_TIMEOUT, retries=1))
+    world.wait_until(lambda: world.condition("n1") == "crashed")
     world.restart("n1")
     return error, [operation.outcome for operation in world.history], world.state("n1")["total"]
 
@@ -245,8 +248,9 @@ def a_crash_happens_at_its_crash_point(world: World) -> Any:
     outcomes = []
     for point in points:
         world.crash("n1", **point)
-        reply = attempt(lambda: world.call("n1", Move(10), timeout=SHORT_TIMEOUT))
+        pending = world.start("n1", Move(10))
         world.wait_until(lambda: world.condition("n1") == "crashed")
+        reply = attempt(partial(pending.result, 20.0 if point == {"after": Moved} else SHORT_TIMEOUT))
         world.restart("n1")
         outcomes.append((reply, world.state("n1")["total"]))
     return outcomes
@@ -298,27 +302,32 @@ def another_node_answers_the_client(world: World) -> Any:
 
 
 def timers_are_identified_by_their_value(world: World) -> Any:
-    for name, after in (("twice", 0.05), ("twice", 0.1), ("silenced", 0.02), ("last", 0.2)):
+    for name, after in (("twice", 200.0), ("twice", 400.0), ("silenced", 100.0), ("last", 800.0)):
         world.send("n1", SetAlarm(name, after))
     world.send("n1", Silence("silenced"))
+    world.wait_until(lambda: any(event.body == {"name": "silenced"} for event in world.trace.filter(kinds=["cancel"])))
+    world.skew("n1", rate=10_000.0)
     world.wait_until(lambda: "last" in world.state("n1")["rung"])
     return world.state("n1")["rung"]
 
 
 def a_crash_cancels_all_timers(world: World) -> Any:
-    world.send("n1", SetAlarm("before the crash", 0.1))
+    world.send("n1", SetAlarm("before the crash", 200.0))
     world.wait_until(lambda: bool(world.trace.filter(kinds=["set"])))
     world.crash("n1")
     world.restart("n1")
-    world.send("n1", SetAlarm("after it", 0.2))
+    world.send("n1", SetAlarm("after it", 400.0))
+    world.skew("n1", rate=10_000.0)
     world.wait_until(lambda: bool(world.state("n1")["rung"]))
     return world.state("n1")["rung"]
 
 
 def a_timer_fires_sooner_on_a_fast_clock(world: World) -> Any:
-    world.skew("n2", offset=100.0, rate=10.0)
-    world.send("n1", SetAlarm("n1", 0.3))
-    world.send("n2", SetAlarm("n2", 0.6))
+    world.skew("n2", offset=100.0, rate=10_000.0)
+    world.send("n1", SetAlarm("n1", 300.0))
+    world.send("n2", SetAlarm("n2", 600.0))
+    world.wait_until(lambda: bool(world.state("n2")["rung"]))
+    world.skew("n1", rate=10_000.0)  # This spares the test the rest of the slow clock's five minutes.
     world.wait_until(lambda: bool(world.state("n1")["rung"]))
     rings = [event.node for event in world.trace if event.kind == "fire"]
     return rings, world.state("n2")["rung"]

@@ -1,6 +1,5 @@
 """Large clusters on a heavily loaded machine."""
 
-import os
 import subprocess
 import sys
 import textwrap
@@ -9,6 +8,8 @@ import pytest
 
 from ds101 import Cluster, Message, Node, on
 from ds101.processes import spawn
+from ds101.processes.capacity import capacity
+from ds101.processes.launcher import MAX_PROCESSES
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600)]
 
@@ -69,8 +70,8 @@ def compute():
 
 @pytest.fixture
 def busy_cores():
-    """Overload every core."""
-    processes = [spawn(compute) for _ in range(3 * (os.cpu_count() or 1))]
+    """Overload every core. A test that does this is marked `realtime`, so that it does not starve the other tests."""
+    processes = [spawn(compute) for _ in range(min(round(3 * capacity().cores), MAX_PROCESSES // 2))]
     yield
     for process in processes:
         process.kill()
@@ -82,6 +83,7 @@ def wait_for_all_greetings(world):
         call.result(TIMEOUT)
 
 
+@pytest.mark.realtime
 def test_no_startup_message_is_lost_on_a_busy_machine(busy_cores, count):
     n = count(40, 100)
     with Cluster(Greeter, n=n) as world:
@@ -91,6 +93,7 @@ def test_no_startup_message_is_lost_on_a_busy_machine(busy_cores, count):
         assert len(trace) == 2 * n * (n - 1)
 
 
+@pytest.mark.realtime
 def test_a_restarted_node_reconnects_in_both_directions_on_a_busy_machine(busy_cores, count):
     with Cluster(Greeter, n=count(8, 60)) as world:
         wait_for_all_greetings(world)
@@ -118,7 +121,7 @@ def with_limits(soft, hard, n):
     return subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=True).stdout
 
 
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no such limit")
+@pytest.mark.needs("posix")
 def test_a_low_limit_on_open_files_is_raised_as_far_as_the_system_allows():
     assert with_limits(64, 1_000, n=12) == "12 run\n"
     assert with_limits(64, 100, n=12).startswith("This cluster needs 1")

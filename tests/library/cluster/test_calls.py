@@ -24,6 +24,8 @@ from cluster_nodes import (
     Tell,
     TellAll,
 )
+from survivors import wait_until
+from time_windows import growing_windows
 
 from ds101 import Call, Cluster, Message, Mistake, Node, NodeError, Timeout, on
 
@@ -160,12 +162,17 @@ def test_only_the_first_reply_counts_and_later_ones_are_dropped():
 
 
 def test_a_call_is_retried_after_a_timeout_and_counts_as_one_operation():
-    with Cluster(Parrot, n=1) as world:
-        world.drop(Echoed, "n1", "c1", times=2)
-        assert world.call("n1", Echo(), timeout=SHORT_TIMEOUT, retries=2) == Echoed("", "n1")
-        assert world.state("n1")["echoes"] == 3
-        (operation,) = world.history
-        assert operation.outcome == "ok", "three requests, one operation"
+    for window in growing_windows():
+        with Cluster(Parrot, n=1) as world:
+            world.drop(Echoed, "n1", "c1", times=2)
+            with window:
+                reply = world.call("n1", Echo(), timeout=window.seconds / 3, retries=2)
+            if window.missed:
+                continue
+            assert reply == Echoed("", "n1")
+            assert world.state("n1")["echoes"] == 3
+            (operation,) = world.history
+            assert operation.outcome == "ok", "three requests, one operation"
 
 
 def test_a_reply_after_the_timeout_is_dropped_and_the_outcome_stays_unknown():
@@ -255,17 +262,15 @@ def test_an_error_in_a_workload_is_raised_by_run():
 
 
 def test_a_workload_continues_after_a_crash():
+    def ada():
+        yield Call("n1", Echo())
+        yield Call("n1", Knock(), timeout=SHORT_TIMEOUT)
+        wait_until(lambda: "n1" not in world.processes)
+        yield Call("n1", Echo())
+
     with Cluster(Parrot, n=2) as world:
         world.crash("n1", before=Knock)
-        history = world.run(
-            {
-                "ada": [
-                    Call("n1", Echo()),
-                    Call("n1", Knock(), timeout=SHORT_TIMEOUT),
-                    Call("n1", Echo(), timeout=SHORT_TIMEOUT),
-                ]
-            }
-        )
+        history = world.run({"ada": ada()})
         assert [op.outcome for op in history] == ["ok", "info", "fail"]
 
 

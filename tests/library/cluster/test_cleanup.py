@@ -17,7 +17,7 @@ from survivors import eventually, is_alive, survivors
 
 from ds101 import Cluster, Message, Node, Timer, on
 
-pytestmark = [pytest.mark.cluster, pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals")]
+pytestmark = [pytest.mark.cluster, pytest.mark.needs("posix")]
 
 PROGRAM = """
 import json, sys

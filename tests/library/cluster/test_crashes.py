@@ -23,6 +23,8 @@ from cluster_nodes import (
     Tell,
     TellAll,
 )
+from survivors import TIMEOUT
+from time_windows import growing_windows
 
 from ds101 import Cluster, Message, Mistake, Node, NodeError, Timeout, Timer, Unreachable, on
 
@@ -182,7 +184,7 @@ def test_a_node_in_an_infinite_loop_times_out_and_can_be_crashed(world):
     with pytest.raises(Timeout):
         world.call("n1", Loop(), timeout=SHORT_TIMEOUT)
     with pytest.raises(Timeout, match=r"n1 did not answer within 1 s\. Is one of its handlers in a long loop\?"):
-        world.state("n1")
+        world.wait_until(lambda: not world.state("n1"), TIMEOUT)  # The node answers until it has entered the loop.
     world.crash("n1")
     world.restart("n1")
     assert world.call("n1", Echo()) == Echoed("", "n1")
@@ -241,7 +243,7 @@ def test_a_crash_happens_exactly_at_the_requested_point(world, point, stored, an
     pending = world.start("n1", Keep("x", 1))
     world.wait_until(has_crashed(world, "n1"))
     with suppress(Timeout):
-        assert pending.result(timeout=SHORT_TIMEOUT) == Kept("x", 1)
+        assert pending.result(timeout=TIMEOUT if answered else SHORT_TIMEOUT) == Kept("x", 1)
     assert pending.operation.outcome == ("ok" if answered else "info")
     assert crashes(world) == [("n1", f"SIGKILL {when} {event.__name__}")]
     world.restart("n1")
@@ -427,21 +429,27 @@ def test_canceling_a_timer_that_is_not_set_does_nothing(world):
 
 
 def test_a_timer_set_before_a_crash_never_fires(world):
-    world.call("n1", SetAlarm("old", 0.05))
+    world.call("n1", SetAlarm("old", 200.0))
     world.crash("n1")
     world.restart("n1")
-    world.call("n1", SetAlarm("new", 0.1))
+    world.call("n1", SetAlarm("new", 400.0))
+    world.skew("n1", rate=10_000.0)
     world.wait_until(lambda: world.state("n1")["rung"])
     assert world.state("n1")["rung"] == ["new"]
 
 
-def test_a_timer_that_came_due_during_a_pause_fires_after_it(world):
-    world.call("n1", SetAlarm("a", 0.5))  # A busy machine may take a while to pause the node.
-    world.pause("n1")
-    world.wait(0.6)
-    assert not world.trace.filter(kinds=["fire"])
-    world.resume("n1")
-    world.wait_until(lambda: world.state("n1")["rung"] == ["a"])
+def test_a_timer_that_came_due_during_a_pause_fires_after_it():
+    for window in growing_windows():
+        with Cluster(Parrot) as world:
+            with window:
+                world.call("n1", SetAlarm("a", window.seconds))
+                world.pause("n1")
+            if window.missed:
+                continue
+            world.wait(window.seconds + 0.1)
+            assert not world.trace.filter(kinds=["fire"])
+            world.resume("n1")
+            world.wait_until(lambda: world.state("n1")["rung"] == ["a"])
 
 
 # Clocks
@@ -489,10 +497,10 @@ def test_skew_sets_a_clocks_offset_and_can_reset_it():
 
 
 def test_pending_timers_follow_a_clocks_rate_but_not_its_offset(world):
-    world.call("n1", SetAlarm("fast", 20.0))
-    world.call("n2", SetAlarm("ahead", 20.0))
+    world.call("n1", SetAlarm("fast", 200.0))
+    world.call("n2", SetAlarm("ahead", 200.0))
     world.skew("n2", offset=1_000.0)
-    world.skew("n1", rate=1_000.0)
+    world.skew("n1", rate=10_000.0)
     world.wait_until(lambda: world.state("n1")["rung"] == ["fast"])
     assert world.state("n2")["rung"] == []
 

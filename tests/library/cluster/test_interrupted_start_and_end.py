@@ -1,7 +1,6 @@
 """An interrupt at any point of a cluster's startup or shutdown is raised, and leaves no process behind."""
 
 import json
-import os
 import random
 import signal
 import subprocess
@@ -11,10 +10,7 @@ import time
 import pytest
 from paths import SUPPORT
 
-pytestmark = [
-    pytest.mark.cluster,
-    pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals"),
-]
+pytestmark = [pytest.mark.cluster, pytest.mark.needs("posix")]
 
 PROGRAM = SUPPORT / "interrupted_worlds.py"
 HANG_TIMEOUT = 100.0  # seconds; far longer than any answer from the program takes

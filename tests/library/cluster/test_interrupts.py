@@ -1,16 +1,12 @@
 """An interrupt at any moment never causes a message to be sent partially or twice."""
 
-import os
 import subprocess
 import sys
 import textwrap
 
 import pytest
 
-pytestmark = [
-    pytest.mark.cluster,
-    pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals"),
-]
+pytestmark = [pytest.mark.cluster, pytest.mark.needs("posix")]
 
 NODES = """
 import os, random, signal, sys, threading, time

@@ -4,6 +4,8 @@ from itertools import pairwise
 
 import pytest
 from cluster_nodes import Echo, Echoed, Keep, Knock, Note, Open, Parrot, Tell, TellAll
+from survivors import TIMEOUT
+from time_windows import growing_windows
 
 from ds101 import Cluster, Mistake, Timeout, Timer
 from ds101.world.faults import Drop, Link, Partition
@@ -29,7 +31,7 @@ def drops(world, *types):
 
 
 def until_dropped(world, count, *types):
-    world.wait_until(lambda: len(drops(world, *types)) == count)
+    world.wait_until(lambda: len(drops(world, *types)) == count, TIMEOUT)
 
 
 # Partitions
@@ -110,6 +112,7 @@ def test_a_one_way_partition_may_lose_only_the_replies_of_a_client(world):
     with world.partition(["n1"], ["ada"], one_way=True):
         with pytest.raises(Timeout):
             world.client("ada").call("n1", Echo(), timeout=SHORT_TIMEOUT)
+        until_dropped(world, 1, Echoed)
     assert world.state("n1")["echoes"] == 1
     assert drops(world) == [("n1", "ada", "partition")]
 
@@ -270,42 +273,59 @@ def deliveries(world, type_name):
 # While messages are in flight
 
 
-def test_a_delayed_message_is_dropped_if_a_partition_is_active_when_it_is_due(world):
-    with world.link("n1", "n2", delay=0.2):
-        world.call("n1", Tell("n2", count=2))
-        assert drops(world, Note) == []
-        with world.partition(["n1"], ["n2"]):
+def test_a_delayed_message_is_dropped_if_a_partition_is_active_when_it_is_due():
+    for window in growing_windows():
+        with Cluster(Parrot, n=2) as world, world.link("n1", "n2", delay=window.seconds):
+            with window:
+                world.call("n1", Tell("n2", count=2))
+                assert drops(world, Note) == []
+                world.partition(["n1"], ["n2"])
+            if window.missed:
+                continue
             until_dropped(world, 2, Note)
-    assert drops(world, Note) == [("n1", "n2", "partition")] * 2
-    assert notes(world, "n2") == []
+            world.heal()
+            assert drops(world, Note) == [("n1", "n2", "partition")] * 2
+            assert notes(world, "n2") == []
 
 
-def test_a_delayed_message_survives_a_partition_that_ends_before_it_is_due(world):
-    with world.link("n1", "n2", delay=0.3):
-        world.call("n1", Tell("n2", count=2))
-        with world.partition(["n1"], ["n2"]):
-            pass
-        world.wait_until(lambda: notes(world, "n2") == [0, 1])
+def test_a_delayed_message_survives_a_partition_that_ends_before_it_is_due():
+    for window in growing_windows():
+        with Cluster(Parrot, n=2) as world, world.link("n1", "n2", delay=window.seconds):
+            with window:
+                world.call("n1", Tell("n2", count=2))
+                world.partition(["n1"], ["n2"]).end()
+            if window.missed:
+                continue
+            world.wait_until(lambda: notes(world, "n2") == [0, 1], TIMEOUT)
 
 
-def test_a_delayed_reply_is_lost_when_its_client_is_cut_off(world):
-    with world.link("n1", "ada", delay=0.2, one_way=True):
-        pending = world.client("ada").start("n1", Echo())
-        world.wait_until(lambda: world.state("n1")["echoes"] == 1)
-        with world.partition(["n1"], ["ada"]):
+def test_a_delayed_reply_is_lost_when_its_client_is_cut_off():
+    for window in growing_windows():
+        with Cluster(Parrot) as world, world.link("n1", "ada", delay=window.seconds, one_way=True):
+            with window:
+                pending = world.client("ada").start("n1", Echo())
+                world.wait_until(lambda: world.state("n1")["echoes"] == 1)
+                world.partition(["n1"], ["ada"])
+            if window.missed:
+                continue
             until_dropped(world, 1, Echoed)
-    with pytest.raises(Timeout):
-        pending.result(timeout=SHORT_TIMEOUT)
+            world.heal()
+            with pytest.raises(Timeout):
+                pending.result(timeout=SHORT_TIMEOUT)
 
 
-def test_a_delayed_message_is_dropped_if_its_receiver_crashes_and_restarts(world):
-    with world.link("n1", "n2", delay=0.3):
-        world.call("n1", Tell("n2", count=2))
-        world.crash("n2")
-        world.restart("n2")
-        until_dropped(world, 2, Note)
-    assert {reason for _, _, reason in drops(world, Note)} <= {"n2 crashed", "n2 is down"}
-    assert notes(world, "n2") == []
+def test_a_delayed_message_is_dropped_if_its_receiver_crashes_and_restarts():
+    for window in growing_windows():
+        with Cluster(Parrot, n=2) as world, world.link("n1", "n2", delay=window.seconds):
+            with window:
+                world.call("n1", Tell("n2", count=2))
+                world.crash("n2")
+                world.restart("n2")
+            if window.missed:
+                continue
+            until_dropped(world, 2, Note)
+            assert {reason for _, _, reason in drops(world, Note)} <= {"n2 crashed", "n2 is down"}
+            assert notes(world, "n2") == []
 
 
 def test_a_delayed_message_is_dropped_if_its_sender_crashes(world):
@@ -325,10 +345,16 @@ def test_a_drop_discards_exactly_the_next_messages_of_its_type(world):
     assert drops(world, Note) == [("n1", "n2", "chosen")] * 2
 
 
-def test_dropping_a_reply_makes_the_node_handle_the_retry_as_a_second_request(world):
-    world.drop(Echoed, "n1", "ada")
-    assert world.client("ada").call("n1", Echo(), timeout=SHORT_TIMEOUT, retries=1) == Echoed("", "n1")
-    assert world.state("n1")["echoes"] == 2
+def test_dropping_a_reply_makes_the_node_handle_the_retry_as_a_second_request():
+    for window in growing_windows():
+        with Cluster(Parrot) as world:
+            world.drop(Echoed, "n1", "ada")
+            with window:
+                reply = world.client("ada").call("n1", Echo(), timeout=window.seconds / 2, retries=1)
+            if window.missed:
+                continue
+            assert reply == Echoed("", "n1")
+            assert world.state("n1")["echoes"] == 2
 
 
 def test_a_dropped_request_has_no_effect_on_the_node(world):

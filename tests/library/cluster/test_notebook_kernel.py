@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 
 import psutil
 import pytest
 from kernels import Resources, notebook_in
 from survivors import survivors
 
-pytestmark = [
-    pytest.mark.notebook,
-    pytest.mark.cluster,
-    pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals"),
-]
+pytestmark = [pytest.mark.notebook, pytest.mark.cluster, pytest.mark.needs("posix")]
 
 IMPORTS = """\
 import enum
@@ -229,9 +224,14 @@ ERRORS = {
 HELPERS = """\
 import time
 
-def wait_for_crash():
-    while world.processes:
+def poll(condition):  # Unlike world.wait_until, this does not raise a node's error.
+    deadline = time.monotonic() + 20
+    while not condition():
+        assert time.monotonic() < deadline
         time.sleep(0.005)
+
+def wait_for_crash():
+    poll(lambda: not world.processes)
 
 def divide_twice():
     try:
@@ -278,8 +278,7 @@ WAITING = """\
 import threading
 
 def announce():
-    while not any(operation.outcome == "open" for operation in world.history):
-        time.sleep(0.005)
+    poll(lambda: any(operation.outcome == "open" for operation in world.history))
     print("waiting", flush=True)
 
 with Cluster(Fragile, n=2) as world:

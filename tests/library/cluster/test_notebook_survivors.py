@@ -14,16 +14,10 @@ from pathlib import Path
 import pytest
 from kernels import Notebook, Resources, notebook_in
 
-pytestmark = [
-    pytest.mark.notebook,
-    pytest.mark.cluster,
-    pytest.mark.timeout(600),
-    pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals"),
-]
+pytestmark = [pytest.mark.notebook, pytest.mark.cluster, pytest.mark.timeout(600), pytest.mark.needs("posix")]
 
 STUBBORN = """\
 import gc
-import time
 from pathlib import Path
 from ds101 import Cluster, Message, Node, on
 
@@ -55,8 +49,7 @@ OPEN = f"world = Cluster(Stubborn, n=3)\n{INJECT_FAULTS}"
 FAILING = f"""\
 with Cluster(Stubborn, n=3) as world:
 {textwrap.indent(INJECT_FAULTS, "    ")}
-    while not Path("continue").exists():
-        time.sleep(0.005)
+    world.wait_until(Path("continue").exists, timeout=60)
     Path("continue").unlink()
     1 / 0
 """

@@ -1,6 +1,5 @@
 """Clusters in different kinds of program: scripts with and without a main guard, modules, pipes, tests and forks."""
 
-import os
 import subprocess
 import sys
 import textwrap
@@ -120,7 +119,7 @@ def test_a_users_own_pytest_test(tmp_path, monkeypatch):
     assert "1 passed" in output
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="requires fork")
+@pytest.mark.needs("posix")
 def test_the_parent_and_the_child_of_a_fork_can_each_run_a_cluster(tmp_path):
     script = f"""{NODES}
 import os
@@ -136,7 +135,7 @@ with Cluster(Clerk, n=1) as world:
     assert run(tmp_path, "-W", "ignore::DeprecationWarning", "-c", script) == "2 4 6\n"
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="requires fork")
+@pytest.mark.needs("posix")
 def test_a_forked_child_can_neither_use_nor_close_its_parents_cluster(tmp_path):
     script = f"""{NODES}
 import os, sys

@@ -1,7 +1,6 @@
 """Plain sockets and nc can talk to a node's port. Malformed input gets an error reply, and the node survives it."""
 
 import json
-import shutil
 import socket
 import subprocess
 from random import Random
@@ -65,12 +64,10 @@ def test_a_plain_socket_sends_a_line_and_reads_the_reply_as_a_line(link):
     assert reply["from"] == "n1"
 
 
+@pytest.mark.needs("nc")
 def test_nc_can_talk_to_a_node(world):
-    nc = shutil.which("nc") or shutil.which("ncat")
-    if nc is None:
-        pytest.skip("no nc on this machine")
     host, port = world.address("n1")
-    with subprocess.Popen([nc, host, str(port)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen(["nc", host, str(port)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         process.stdin.write('{"type": "Echo", "body": {"text": "from nc"}}\n')
         process.stdin.flush()
         assert json.loads(process.stdout.readline())["body"]["text"] == "from nc"

@@ -2,11 +2,14 @@
 
 import threading
 
+import pytest
+
 from ds101.cluster.main_thread_waits import RealTimeWaits
 
 TIMEOUT = 60.0  # seconds; a test fails if it waits longer
 
 
+@pytest.mark.slow
 def test_a_wait_of_a_few_microseconds_does_not_hang():
     """`queue.SimpleQueue.get` could block forever here, if its timeout expired just before it began to wait."""
     waits, done = RealTimeWaits(), []

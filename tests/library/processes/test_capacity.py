@@ -4,7 +4,6 @@ The fake files follow the kernel's documentation: admin-guide/cgroup-v2.rst, adm
 scheduler/sched-bwc.rst. The format of `mountinfo` is described in proc(5).
 """
 
-import os
 import subprocess
 import sys
 from collections.abc import Callable
@@ -158,7 +157,8 @@ def test_a_search_stops_before_it_exceeds_a_containers_memory_limit(monkeypatch)
         assert Limits(**room).reached({}, depth=1, runs=100) == reason
 
 
-@pytest.mark.skipif(not hasattr(os, "sched_setaffinity"), reason="the system has no affinity that Python can set")
+@pytest.mark.subprocess
+@pytest.mark.needs("linux")
 def test_cpu_affinity_limits_the_number_of_cores():
     bound = "import os; os.sched_setaffinity(0, {min(os.sched_getaffinity(0))}); "
     ask = "from ds101.processes.capacity import capacity; print(capacity().cores <= 1)"

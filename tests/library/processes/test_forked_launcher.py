@@ -7,8 +7,6 @@ import psutil
 import pytest
 from survivors import survivors
 
-from ds101.processes.supervisor import FORKS
-
 PROGRAM = """
 import os, sys, time
 import psutil
@@ -23,7 +21,8 @@ sys.stdin.read()
 """
 
 
-@pytest.mark.skipif(not FORKS, reason="The supervisor is forked only on Linux.")
+@pytest.mark.cluster
+@pytest.mark.needs("pidfds")
 @pytest.mark.parametrize("killed", [False, True])
 def test_a_forked_supervisor_and_its_processes_end_with_the_caller(killed):
     with subprocess.Popen([sys.executable, "-c", PROGRAM], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as caller:

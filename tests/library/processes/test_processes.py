@@ -68,11 +68,13 @@ def test_output_appears_while_the_caller_is_waiting(capsys):
         nap()
 
     with spawn(talk_and_sleep, name="stayer") as process:
-        shown = ""
-        while "stayer | hello\n" not in shown:
+
+        def shown_by_a_short_wait():
             with pytest.raises(Timeout):
                 process.wait(timeout=0.01)
-            shown += capsys.readouterr().out
+            return capsys.readouterr().out
+
+        wait_until(lambda: "stayer | hello\n" in shown_by_a_short_wait())
 
 
 def test_a_long_output_line_is_not_split(capsys):
@@ -246,6 +248,7 @@ def test_a_process_that_is_abandoned_during_startup_is_killed(monkeypatch):
     wait_until(lambda: set(handles) <= before)
 
 
+@pytest.mark.usefixtures("own_supervisor")
 def test_an_unpicklable_function_is_rejected_and_no_process_is_started():
     lock = threading.Lock()
 
@@ -259,6 +262,7 @@ def test_an_unpicklable_function_is_rejected_and_no_process_is_started():
     assert psutil.Process(launcher.Launcher.current().supervisor.pid).children() == before
 
 
+@pytest.mark.usefixtures("own_supervisor")
 def test_exceeding_the_process_limit_raises_and_leaves_running_processes_alone(sleeper, monkeypatch):
     monkeypatch.setattr(launcher, "MAX_PROCESSES", len(launcher.Launcher.current().handles))
     with pytest.raises(LaunchError, match=r"^The limit of \d+ running processes has been reached\. Close a cluster"):
@@ -321,10 +325,13 @@ def test_a_kill_has_the_same_exit_code_on_windows(reported, platform, expected):
     assert exit_code_of(reported, platform) == expected
 
 
+@pytest.mark.usefixtures("own_supervisor")
 def test_repeated_spawns_leak_no_file_descriptors_or_threads(count):
     spawn(int).wait(TIMEOUT)
     supervisor = psutil.Process(launcher.Launcher.current().supervisor.pid)
-    before = (psutil.Process().num_fds(), threading.active_count(), supervisor.num_fds())
+    before = (psutil.Process().num_fds(), set(threading.enumerate()), supervisor.num_fds())
     for _ in range(count(50, 500)):
         spawn(int).wait(TIMEOUT)
-    assert (psutil.Process().num_fds(), threading.active_count(), supervisor.num_fds()) == before
+    assert psutil.Process().num_fds() <= before[0]  # Files and threads of earlier tests may have gone in the meantime.
+    assert set(threading.enumerate()) <= before[1]
+    assert supervisor.num_fds() == before[2]

@@ -222,7 +222,7 @@ def test_an_exception_names_the_line_of_the_script(run):
     )
 
 
-@pytest.mark.skipif(os.name != "posix", reason="requires resource limits")
+@pytest.mark.needs("posix")
 def test_a_full_disk_is_not_misreported_as_too_many_processes(run):
     out = run("""
         import resource
@@ -242,7 +242,7 @@ def test_a_full_disk_is_not_misreported_as_too_many_processes(run):
     assert "Free some disk space and try again. Or set TMPDIR" in out
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="requires fork")
+@pytest.mark.needs("posix")
 @pytest.mark.filterwarnings("ignore:.*multi-threaded.*:DeprecationWarning")
 def test_a_forked_child_leaves_its_parents_processes_alone_and_can_spawn_its_own(run):
     out = run("""

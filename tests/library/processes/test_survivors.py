@@ -15,7 +15,7 @@ import psutil
 import pytest
 from survivors import TIMEOUT, eventually, refuses, survivors
 
-pytestmark = [pytest.mark.cluster, pytest.mark.skipif(os.name != "posix", reason="requires POSIX signals")]
+pytestmark = [pytest.mark.cluster, pytest.mark.needs("posix")]
 
 KERNEL = """
 import json, socket, sys, threading
@@ -145,14 +145,20 @@ supervisor.join()
 """
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="disables a feature that only Linux has")
+@pytest.mark.needs("linux")  # The test disables a feature that only Linux has.
 def test_a_stopped_process_dies_with_its_parent_even_without_the_parent_death_signal():
     with subprocess.Popen([sys.executable, "-c", WITHOUT_DEATH_SIGNAL], stdout=subprocess.PIPE, text=True) as program:
         stopped, supervisor = map(psutil.Process, map(int, program.stdout.readline().split()))
         stopped.suspend()
-        assert eventually(lambda: stopped.status() == psutil.STATUS_STOPPED)
+        # The status of a process is that of its main thread, but Linux wakes an orphan only if all its threads stopped.
+        threads = [psutil.Process(thread.id) for thread in stopped.threads()]
+        has_stopped = eventually(lambda: all(thread.status() == psutil.STATUS_STOPPED for thread in threads))
         supervisor.kill()
-        assert survivors([stopped]) == []
+        left_behind = survivors([stopped])
+        for process in left_behind:
+            process.kill()
+    assert has_stopped
+    assert left_behind == []
 
 
 ENDS = ["", "sys.exit(1)", "1 / 0", "raise KeyboardInterrupt", "import os; os._exit(0)"]

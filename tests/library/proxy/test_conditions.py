@@ -63,6 +63,7 @@ def test_the_retransmission_timeout_doubles_with_each_loss():
     assert stalls == pytest.approx([0, 0.2, 0.2 + 0.4, 0.2 + 0.4 + 0.8])
 
 
+@pytest.mark.slow
 def test_the_loss_rate_matches_the_requested_probability():
     lost = [up(ByteLink(loss=0.2)).losses(draws) > 0 for draws in random_draws(10_000)]
     assert 0.18 < sum(lost) / len(lost) < 0.22

@@ -181,8 +181,8 @@ def test_every_repr_is_a_single_line(listener):
         port, fault = proxy.address[1], proxy.link(slice=1)
         with listener.accept()[0] as served:
             client.sendall(b"abc")
-            while proxy.log.up.held or not proxy.log.up.bytes_in:
-                served.recv(1)
+            served.settimeout(TIMEOUT)
+            assert [served.recv(1) for _ in range(3)] == [b"a", b"b", b"c"]
         assert repr(proxy) == f"<proxy {port} -> 127.0.0.1:{listener.getsockname()[1]}>"
         assert repr(fault) == "<fault 1: ByteLink(slice=1)>"
         assert repr(proxy.log.up) == "<flow: 3 bytes in 1 piece -> 3 bytes in 3 pieces>"
@@ -226,7 +226,7 @@ def test_repeated_proxies_leak_no_file_descriptors(listener, count):
     for _ in range(count(5, 50)):
         with Proxy(listener.getsockname()) as proxy:
             proxy.cut()
-    assert psutil.Process().num_fds() == before
+    assert psutil.Process().num_fds() <= before  # Files of earlier tests may have been closed in the meantime.
 
 
 def test_no_process_survives_when_the_kernel_is_killed(listener):

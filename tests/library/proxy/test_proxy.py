@@ -4,17 +4,17 @@ import contextlib
 import random
 import select
 import socket
-import sys
 import threading
 import time
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from time_windows import growing_windows
 
 from ds101.processes import spawn
 from ds101.proxy import Proxy
-from ds101.proxy.sock_diag import Receiver
+from ds101.proxy.conditions import THROTTLED_STEP
 
 pytestmark = pytest.mark.cluster
 
@@ -85,9 +85,10 @@ def receive(connection, size):
 
 
 def duration_of(action):
-    began = time.monotonic()
+    """Return how long the action takes. Only a lower bound holds on a busy machine."""
+    began = time.perf_counter()
     action()
-    return time.monotonic() - began
+    return time.perf_counter() - began
 
 
 def exchange(client, data):
@@ -122,11 +123,10 @@ def test_end_of_file_arrives_after_the_data_on_a_slow_link(proxy, client):
     assert receive(client, 100) == b"0123456789"
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux reports what a receiver has read")
+@pytest.mark.needs("sock_diag")
+@pytest.mark.realtime  # The proxy waits only a second for each read.
 def test_slices_arrive_as_separate_reads():
     with proxied_connection() as (proxy, client, served):
-        if Receiver(client).has_read(0) is None:
-            pytest.skip("this system does not report what a receiver has read")
         proxy.link(slice=3)
         client.sendall(b"x" * 299)
         client.shutdown(socket.SHUT_WR)
@@ -183,11 +183,11 @@ def test_a_delay_applies_in_full_in_each_direction(proxy, client):
 
 
 def test_a_longer_delay_increases_the_round_trip_time(proxy, client):
-    with proxy.link(delay=0.01):
-        short = duration_of(lambda: exchange(client, b"ping"))
-    with proxy.link(delay=0.4):
-        long = duration_of(lambda: exchange(client, b"ping"))
-    assert long > 2 * short
+    for short in growing_windows():
+        with proxy.link(delay=0.01), short:
+            exchange(client, b"ping")
+    with proxy.link(delay=short.seconds):
+        assert duration_of(lambda: exchange(client, b"ping")) >= 2 * short.seconds
 
 
 def test_ending_a_delay_releases_the_data_in_flight(proxy, client):
@@ -198,22 +198,30 @@ def test_ending_a_delay_releases_the_data_in_flight(proxy, client):
 
 
 def test_lower_bandwidth_increases_the_transfer_time(proxy, client):
-    with proxy.link(bandwidth=160_000, direction="down"):
-        fast = duration_of(lambda: exchange(client, bytes(8_000)))
-    with proxy.link(bandwidth=10_000, direction="down"):
-        slow = duration_of(lambda: exchange(client, bytes(8_000)))
-    assert slow > 2 * fast
-    assert slow >= 0.79
+    for fast in growing_windows():
+        with proxy.link(bandwidth=160_000, direction="down"), fast:
+            exchange(client, bytes(8_000))
+    slow = 3 * fast.seconds
+    with proxy.link(bandwidth=8_000 / slow, direction="down"):
+        # The last chunk is sent at the beginning of its step.
+        assert duration_of(lambda: exchange(client, bytes(8_000))) >= slow - THROTTLED_STEP
 
 
 def test_a_lost_segment_stalls_the_stream_and_is_counted(proxy, client):
-    plain = duration_of(lambda: [exchange(client, b"ping") for _ in range(20)])
-    proxy.link(loss=0.3, retransmission=0.05)
-    stalled = duration_of(lambda: [exchange(client, b"ping") for _ in range(20)])
+    def exchange_pings():
+        for _ in range(20):
+            exchange(client, b"ping")
+
+    for plain in growing_windows():
+        with plain:
+            exchange_pings()
+    retransmission = plain.seconds / 5
+    proxy.link(loss=0.3, retransmission=retransmission)
+    stalled = duration_of(exchange_pings)
     lost = proxy.log.up.lost + proxy.log.down.lost
     assert lost > 0
-    assert stalled >= lost * 0.05
-    assert stalled > plain
+    assert stalled >= lost * retransmission
+    assert stalled > plain.seconds
 
 
 def test_a_random_reset_breaks_both_ends():

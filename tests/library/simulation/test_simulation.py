@@ -25,6 +25,7 @@ def test_different_seeds_give_different_runs() -> None:
     assert len(digests) == 5
 
 
+@pytest.mark.slow
 def test_time_advances_only_inside_a_method_that_waits() -> None:
     world = Simulation(Election, n=3, seed=1)
     assert world.now == 0.0
@@ -38,6 +39,7 @@ def test_a_long_election_has_one_leader_per_term() -> None:
         assert all(len(nodes) == 1 for nodes in leaders(world.trace).values())
 
 
+@pytest.mark.slow
 def test_after_the_faults_end_there_is_one_leader_and_one_term() -> None:
     for seed in range(20):
         with Simulation(Election, n=5, seed=seed) as world:
@@ -82,6 +84,7 @@ class Careful(Node):
             self.log(name)
 
 
+@pytest.mark.subprocess
 def test_iterating_over_a_set_is_reported_with_the_first_event_that_differs() -> None:
     def careless(seed: int) -> Simulation:
         return Simulation(Careless, n=1, seed=seed)
@@ -107,6 +110,7 @@ class WallClock(Node):
         self.log("tick")
 
 
+@pytest.mark.subprocess
 def test_reading_the_wall_clock_is_reported() -> None:
     def scenario(seed: int) -> Simulation:
         world = Simulation(WallClock, n=1, seed=seed)

@@ -4,14 +4,17 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from scenarios import SCENARIOS
+from scenarios import SCENARIOS, a_lost_reply_makes_a_retry_a_second_transfer
 
 from ds101 import Cluster, Message, Node, Simulation, on
 from ds101.world import World
 
+MARKS = {a_lost_reply_makes_a_retry_a_second_transfer: pytest.mark.realtime}  # The retry needs a prompt answer.
+CASES = [pytest.param(scenario, id=scenario.__name__, marks=MARKS.get(scenario, ())) for scenario in SCENARIOS]
+
 
 @pytest.mark.cluster
-@pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)
+@pytest.mark.parametrize("scenario", CASES)
 def test_a_scenario_gives_the_same_result_in_both_runtimes(
     scenario: Callable[[World], Any], count: Callable[[int, int], int]
 ) -> None:

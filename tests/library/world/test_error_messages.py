@@ -12,9 +12,11 @@ import threading
 import psutil
 import pytest
 from cluster_nodes import Echo, Echoed, Knock, Open, Parrot, Tell
+from survivors import wait_until
 
 from ds101 import Cluster, Message, Mistake, Node, NodeError, Timeout, Timer, Unreachable, on
 from ds101.cluster.controller import ClusterController
+from ds101.cluster.members import Members
 from ds101.errors import ClosedError, Ds101Error, LaunchError
 from ds101.model import source_location
 from ds101.processes.launcher import Launcher
@@ -222,14 +224,14 @@ def test_an_exception_without_a_waiting_caller_is_reported_once_by_the_next_call
 
 def wait_until_crashed(world, node):
     """Wait for a crash without calling a `World` method, which would report the error that is being tested."""
-    pid = world.processes.get(node)
-    while pid is not None and node in world.processes:
-        threading.Event().wait(0.002)
+    wait_until(lambda: node not in world.processes)
 
 
 def test_an_exception_after_forwarding_is_reported_instead_of_a_timeout():
     with Cluster(Divider, n=2) as world:
-        message = error_from(lambda: world.call("n1", Forward(0), timeout=0.3), NodeError)
+        pending = world.start("n1", Forward(0))
+        wait_until_crashed(world, "n2")
+        message = error_from(lambda: pending.result(timeout=SHORT_TIMEOUT), NodeError)
         assert message.startswith("n2 crashed with ZeroDivisionError")
         world.wait_until(lambda: True)
 
@@ -247,8 +249,7 @@ def test_an_exception_during_shutdown_is_reported_when_the_with_block_ends(monke
     close = ClusterController.close
 
     def close_late(controller):
-        while not controller.pending_errors:
-            threading.Event().wait(0.002)
+        wait_until(lambda: controller.pending_errors)
         close(controller)
 
     monkeypatch.setattr(ClusterController, "close", close_late)
@@ -301,9 +302,15 @@ def test_a_start_method_that_never_returns(monkeypatch):
             while True:
                 pass
 
-    monkeypatch.setattr("ds101.cluster.launch.ARRIVAL_TIMEOUT", 0.5)
+    ask_all = Members.ask_all
+
+    def shorten_only_the_last_step(self, members, command, *arguments, stall_timeout, **options):
+        seconds = stall_timeout / 100 if command == "begin" else stall_timeout
+        return ask_all(self, members, command, *arguments, stall_timeout=seconds, **options)
+
+    monkeypatch.setattr(Members, "ask_all", shorten_only_the_last_step)
     assert error_from(lambda: Cluster(Looping, n=2), LaunchError) == (
-        "n1 did not return from start() within 0.5 s. Check it for an infinite loop."
+        "n1 did not return from start() within 0.2 s. Check it for an infinite loop."
     )
 
 
@@ -503,6 +510,7 @@ def test_too_many_processes():
     assert error_from(lambda: Cluster(many), LaunchError).startswith("201 nodes are too many")
 
 
+@pytest.mark.usefixtures("own_supervisor")
 def test_too_many_processes_across_several_clusters(monkeypatch):
     monkeypatch.setattr("ds101.processes.launcher.MAX_PROCESSES", 4)
     with Cluster(Parrot, n=3) as world:
@@ -514,6 +522,7 @@ def test_too_many_processes_across_several_clusters(monkeypatch):
         assert world.call("n1", Echo()) == Echoed("", "n1"), "the failed launch must leave no processes behind"
 
 
+@pytest.mark.needs("linux")
 def test_the_system_cannot_start_more_processes():
     script = textwrap.dedent("""
         import resource
@@ -589,6 +598,7 @@ def test_every_error_is_displayed_without_a_traceback():
     assert isinstance(Timeout(""), TimeoutError)
 
 
+@pytest.mark.usefixtures("own_supervisor")
 def test_a_killed_supervisor_is_reported_and_the_next_cluster_gets_a_new_one():
     with Cluster(Parrot, n=2) as world:
         psutil.Process(Launcher.current().supervisor.pid).kill()

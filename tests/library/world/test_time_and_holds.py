@@ -2,9 +2,9 @@
 
 import subprocess
 import sys
-import time
 
 import pytest
+from time_windows import growing_windows
 
 from ds101 import Call, Cluster, Message, Node, NodeError, Simulation, Timer, on
 from ds101.errors import MessageStorm
@@ -96,24 +96,23 @@ def test_a_higher_event_limit_lets_a_long_but_finite_loop_finish():
         assert world.now == 0
 
 
-WORLDS = [Simulation, pytest.param(Cluster, marks=pytest.mark.cluster)]
-
-
-@pytest.mark.parametrize("kind", WORLDS)
-@pytest.mark.parametrize("held_for", [0, 1.3])
-def test_hold_back_holds_messages_in_flight_and_keeps_their_order(kind, held_for):
-    with kind(Player) as world:
-        began = time.monotonic()
-        with world.link("c1", "n1", delay=1.0):
-            world.send("n1", Number(1))
-        with world.hold_back("c1", "n1"):
-            if kind is Cluster and time.monotonic() - began > 0.9:
-                pytest.skip("the machine stalled, so the first message may have arrived before the hold")
-            world.send("n1", Number(2))
-            world.wait(held_for)
-            assert world.state("n1")["numbers"] == []
-        world.call("n1", Number(3), timeout=30)
-        assert world.state("n1")["numbers"] == [1, 2, 3]
+@pytest.mark.parametrize("kind", [Simulation, pytest.param(Cluster, marks=pytest.mark.cluster)])
+@pytest.mark.parametrize("delays_held", [0, 1.3])
+def test_hold_back_holds_messages_in_flight_and_keeps_their_order(kind, delays_held):
+    for window in growing_windows():
+        with kind(Player) as world:
+            with window:
+                with world.link("c1", "n1", delay=window.seconds):
+                    world.send("n1", Number(1))
+                hold = world.hold_back("c1", "n1")
+            if window.missed:
+                continue
+            with hold:
+                world.send("n1", Number(2))
+                world.wait(delays_held * window.seconds)
+                assert world.state("n1")["numbers"] == []
+            world.call("n1", Number(3), timeout=30)
+            assert world.state("n1")["numbers"] == [1, 2, 3]
 
 
 def test_a_released_message_is_not_overtaken_by_one_that_is_due_at_that_moment():
@@ -149,6 +148,7 @@ def test_a_breakpoint_in_a_cluster_points_to_simulation():
         world.call("n1", Go(), timeout=30)
 
 
+@pytest.mark.subprocess
 def test_a_breakpoint_in_a_simulation_prompts_and_continues():
     program = (
         "from ds101 import *\n"

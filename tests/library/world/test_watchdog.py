@@ -5,13 +5,15 @@ import subprocess
 import sys
 import threading
 from contextlib import suppress
-from time import monotonic
+from time import monotonic, sleep
 
 import pytest
 
 from ds101 import Call, Message, Node, NodeError, Simulation, explore, on
 from ds101.errors import HandlerTimeout
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, HandlerStuck, handler_timeout
+
+pytestmark = pytest.mark.slow
 
 LINE = r"It happened in test_watchdog\.py, line \d+, in "
 
@@ -47,14 +49,19 @@ class Stubborn(Node):
         pass
 
 
+def work_for(seconds):
+    """Stay in user code, where the watchdog could interrupt, without occupying a core."""
+    end = monotonic() + seconds
+    while monotonic() < end:
+        sleep(0.01)
+
+
 class Slow(Node):
     """A node whose handler takes longer than the minimum timeout."""
 
     @on(Go)
     def take(self, _, sender):
-        end = monotonic() + MIN_HANDLER_TIMEOUT + 3 * POLL_INTERVAL
-        while monotonic() < end:
-            pass
+        work_for(MIN_HANDLER_TIMEOUT + 3 * POLL_INTERVAL)
         self.send(sender, Done())
 
 
@@ -87,11 +94,7 @@ def test_a_loop_that_catches_every_exception_is_also_interrupted():
     assert error_from_call(Stubborn).startswith("n1 crashed with HandlerStuck: take had not returned after 1 s,")
 
 
-def test_a_slow_handler_is_not_interrupted_under_the_default_timeout():
-    assert Simulation(Slow, n=1).call("n1", Go()) == Done()
-
-
-def test_a_long_timeout_does_not_change_the_trace():
+def test_a_slow_handler_finishes_with_the_same_trace_under_the_default_timeout_and_a_long_one():
     digests = set()
     for options in ({}, {"timeout": 60}):
         world = Simulation(Slow, n=1, seed=3)
@@ -128,9 +131,7 @@ def test_code_after_the_guard_is_never_interrupted():
     for _ in range(3):
         with handler_timeout(timeout=POLL_INTERVAL):
             pass
-    end = monotonic() + 4 * POLL_INTERVAL
-    while monotonic() < end:
-        pass
+    work_for(4 * POLL_INTERVAL)
 
 
 PROFILED = """
@@ -149,6 +150,7 @@ sys.setprofile(lambda *_: None)  # Debuggers install a similar hook.
 """
 
 
+@pytest.mark.subprocess
 def test_a_profiled_program_continues_after_an_interruption(tmp_path):
     program = tmp_path / "profiled.py"
     program.write_text(PROFILED)

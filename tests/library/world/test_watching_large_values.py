@@ -74,6 +74,7 @@ EDITS = [
 ]
 
 
+@pytest.mark.slow
 @given(st.lists(st.lists(st.tuples(st.sampled_from(EDITS), st.integers(0, 99)), max_size=3), max_size=8))
 def test_a_change_is_recorded_exactly_when_the_value_changed(handlers):
     state = {"list": [[n] for n in range(70)], "dict": dict.fromkeys(range(70), 0), "set": {1}, "entry": Entry([])}
