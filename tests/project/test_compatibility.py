@@ -1,7 +1,7 @@
-"""Programs and data from an earlier release still work.
+"""Programs and data from earlier releases still work.
 
-`compatibility/format1` records the API of that release and samples of the data that it stored. A failure here means
-that a user's notebook, trace or gradebook would stop working, so fix the code and never edit that folder.
+Each folder `compatibility/formatN` records the API of one release and samples of the data that it stored. A failure
+here means that a user's notebook, trace or gradebook would stop working, so fix the code and never edit those folders.
 """
 
 from __future__ import annotations
@@ -10,9 +10,11 @@ import inspect
 import json
 import shutil
 import sqlite3
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import asdict
+from pathlib import Path
 
 import pytest
 from paths import ROOT
@@ -21,11 +23,23 @@ from ds101 import Simulation, Trace
 from ds101.labs import judge
 from ds101.labs.submission import parts_in
 from tests.project.compatibility.public import commands, find, parameters
-from tests.project.compatibility.record import Adder, run
+from tests.project.compatibility.record import Adder, empty_clone, run, run_module
 
-FORMAT1 = ROOT / "tests/project/compatibility/format1"
-REPLAYS = json.loads((FORMAT1 / "replays.json").read_text(encoding="utf-8"))
+RELEASES = sorted(ROOT.glob("tests/project/compatibility/format*"))
+REPLAYS = [
+    pytest.param(release, saved, id=f"{release.name} {saved['lab']} {saved['line'][:50]}")
+    for release in RELEASES
+    for saved in json.loads((release / "replays.json").read_bytes())
+]
 RENAMED = "If it was renamed or moved, add its old name to ds101/former_names.py."
+
+
+def for_each(pattern: str = "") -> pytest.MarkDecorator:
+    """Run a test on each release, or on each recorded file that matches a pattern."""
+    if not pattern:
+        return pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+    paths = [path for release in RELEASES for path in release.glob(pattern)]
+    return pytest.mark.parametrize("recorded", paths, ids=lambda path: f"{path.parent.name} {path.name}")
 
 
 def incompatibility(entry: str) -> str:
@@ -65,8 +79,12 @@ def calls(signature: inspect.Signature) -> Iterator[tuple[list[str], list[str]]]
     yield positional, [p.name for p in params if p.name not in positional]
 
 
-def test_every_public_name_still_exists_and_accepts_its_old_arguments():
-    entries = (FORMAT1 / "names.txt").read_text().splitlines()
+@pytest.mark.slow
+@for_each()
+def test_every_public_name_still_exists_and_accepts_its_old_arguments(release):
+    entries = (release / "names.txt").read_text().splitlines()
+    if sys.platform != "linux":
+        entries = [entry for entry in entries if not entry.startswith("autograder")]
     assert [problem for entry in entries if (problem := incompatibility(entry))] == []
 
 
@@ -86,46 +104,87 @@ def test_a_missing_name_or_changed_signature_is_reported(entry, message):
     assert message in incompatibility(entry)
 
 
-def test_every_command_still_accepts_its_old_options():
+@pytest.mark.needs("linux")
+@for_each()
+def test_every_command_still_accepts_its_old_options(release):
     current = commands()
-    for command, options in json.loads((FORMAT1 / "commands.json").read_text()).items():
+    for command, options in json.loads((release / "commands.json").read_text()).items():
         assert command in current, f"`ds101 {command}` is missing. If it was renamed, keep a hidden alias."
         missing = set(options.split()) - set(current[command].split())
         assert not missing, f"`ds101 {command}` no longer accepts {missing}. Keep old options as hidden aliases."
 
 
 @pytest.mark.parametrize("runtime", ["cluster", "simulation"])
-def test_a_saved_trace_loads_with_the_same_digest_and_text(runtime):
-    trace = Trace.load(FORMAT1 / f"{runtime}.json")
-    assert f"{trace.digest()}\n{trace.text()}\n" == (FORMAT1 / f"{runtime}.txt").read_text(encoding="utf-8")
+@for_each()
+def test_a_saved_trace_loads_with_the_same_digest_and_text(release, runtime):
+    trace = Trace.load(release / f"{runtime}.json")
+    assert f"{trace.digest()}\n{trace.text()}\n" == (release / f"{runtime}.txt").read_text(encoding="utf-8")
 
 
-def test_a_seed_still_produces_the_same_run():
+@for_each()
+def test_a_seed_still_produces_the_same_run(release):
     trace = run(Simulation(Adder, n=3, seed=4))
-    assert f"{trace.digest()}\n{trace.text()}\n" == (FORMAT1 / "simulation.txt").read_text(encoding="utf-8")
+    assert f"{trace.digest()}\n{trace.text()}\n" == (release / "simulation.txt").read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize("saved", REPLAYS, ids=[f"{saved['lab']} {saved['line'][:50]}" for saved in REPLAYS])
-def test_a_replay_line_still_produces_the_same_steps(saved):
-    parts = parts_in(FORMAT1 / f"{saved['lab']}.py", saved["lab"])
+@pytest.mark.cluster
+@pytest.mark.parametrize(("release", "saved"), REPLAYS)
+def test_a_replay_line_still_produces_the_same_steps(release, saved):
+    parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
     assert list(finding.steps) == saved["steps"]
+    if "verdict" in saved:
+        assert finding.verdict.name == saved["verdict"]
 
 
 @pytest.mark.grading
-def test_an_old_course_keeps_its_grades_and_settings(tmp_path):
+@pytest.mark.needs("linux")
+@for_each()
+def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
     from autograder.grading.course import open_course
     from autograder.grading.export import export
 
     shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
-    shutil.copy(FORMAT1 / "deadlines.csv", tmp_path)
-    shutil.copy(FORMAT1 / "my_course.txt", tmp_path / "my_course.py")
+    shutil.copy(release / "deadlines.csv", tmp_path)
+    shutil.copy(release / "my_course.txt", tmp_path / "my_course.py")
     lab = tmp_path / "solutions/lab01-framing/lab01-framing.ipynb"
     lab.parent.mkdir(parents=True)
     lab.touch()
     with closing(sqlite3.connect(tmp_path / "gradebook.db")) as database:
-        database.executescript((FORMAT1 / "gradebook.sql").read_text(encoding="utf-8"))
+        database.executescript((release / "gradebook.sql").read_text(encoding="utf-8"))
     course = open_course(tmp_path)
-    assert export(course) == (FORMAT1 / "marks.csv").read_text(encoding="utf-8")
+    assert export(course) == (release / "marks.csv").read_text(encoding="utf-8")
     assert (course.workers, course.isolation, course.secret) == (5, "container", b"kept")
     assert asdict(course.limits).items() >= dict(course.setting("limits", {})).items()
+
+
+@pytest.mark.subprocess
+@pytest.mark.needs("linux")
+@for_each("exam")
+def test_an_exam_folder_still_produces_the_same_exams(recorded: Path, tmp_path):
+    record = json.loads((recorded / "seed.json").read_bytes())
+    shutil.copytree(recorded, tmp_path / "exam")
+    run_module(tmp_path, "ds101", "exam", "--count", str(len(record["digests"])), "--output", "exam")
+    assert (tmp_path / "exam/answer-key.html").is_file()
+    assert json.loads((tmp_path / "exam/seed.json").read_bytes()).items() >= record.items()
+
+
+@pytest.mark.subprocess
+@pytest.mark.needs("linux")
+@for_each("my-labs")
+def test_an_instructors_own_lab_still_accepts_its_solution_and_catches_its_mutants(recorded: Path, tmp_path):
+    clone = empty_clone(tmp_path)
+    shutil.copytree(recorded, clone / "my-labs")
+    (solution,) = clone.glob("my-labs/solutions/lab50_*.py")
+    assert "5 of 5 points" in run_module(clone, "ds101", "check", "lab50", solution).stdout
+    run_module(clone, "autograder.mutants", "lab50")
+
+
+@pytest.mark.extended
+@for_each("*.ipynb")
+def test_a_solved_notebook_still_gets_full_points(recorded: Path, tmp_path):
+    cells = json.loads(recorded.read_bytes())["cells"]
+    roles = [cell["metadata"].get("nbgrader", {}) for cell in cells if cell["cell_type"] == "code"]
+    points = sum(role.get("points", 0) for role in roles)
+    report = run_module(tmp_path, "ds101", "check", recorded.name[:5], shutil.copy(recorded, tmp_path)).stdout
+    assert f" {points} of {points} points" in report

@@ -1,16 +1,24 @@
 """Record a release's API and samples of its stored data, for `tests/project/test_compatibility.py`.
 
-Run this once in a checkout of the release. The target folder must already contain buggy solutions, named `labNN.py`:
+Run this once in a checkout of the release, with a new folder as its argument:
 
-    PYTHONPATH=.:tests/support python tests/project/compatibility/record.py tests/project/compatibility/format2
+    PYTHONPATH=.:tests/support python tests/project/compatibility/record.py tests/project/compatibility/format3
 
-`format1` was recorded at commit 2867a8f. It is the baseline for later versions, so never record it again.
+The folder must already contain buggy solutions, named `labNN.py`. A line `# Breaks: TITLE` in such a file limits its
+checks to that property.
+
+`format1` was recorded at commit 2867a8f, and `format2` at version 0.9.0 (commit 821083b). They are the baselines for
+later versions, so never record them again.
 """
 
 from __future__ import annotations
 
 import json
+import os
+import re
+import shutil
 import sqlite3
+import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable, Iterator
@@ -19,11 +27,14 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from paths import ROOT
+
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, on
 from ds101.labs import judge
 from ds101.labs.submission import parts_in
 from tests.project.compatibility.public import commands, describe, public_names
 
+SOLVED = "lab05-logical-clocks"
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
 
 
@@ -74,13 +85,15 @@ def replays(folder: Path) -> Iterator[dict[str, Any]]:
     """Yield the replay lines from the reports on the buggy solutions, with their steps if those are reproducible."""
     for path in sorted(folder.glob("lab*.py")):
         parts = parts_in(path, path.stem)
+        only = "".join(re.findall(r"^# Breaks: (.*)", path.read_text(encoding="utf-8"), re.M))
         for runtime in ("orders", "simulation"):
-            report = judge(path.stem, *parts, worlds=frozenset([runtime]))
+            report = judge(path.stem, *parts, only=only, worlds=frozenset([runtime]))
             for title, finding in report.findings.items():
                 if finding.steps and finding.replay:
                     replayed = judge(path.stem, *parts, replay=finding.replay).findings[title]
                     if replayed.steps == finding.steps:
-                        yield {"lab": path.stem, "line": finding.replay, "steps": finding.steps}
+                        verdict = finding.verdict.name
+                        yield {"lab": path.stem, "line": finding.replay, "verdict": verdict, "steps": finding.steps}
 
 
 def gradebook(folder: Path) -> None:
@@ -106,18 +119,59 @@ def gradebook(folder: Path) -> None:
         (folder / "marks.csv").write_text(export(course))
 
 
+def run_module(folder: Path, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    """Run `python -m` in a folder, and fail if the command does."""
+    environment = os.environ | {"PYTHONPATH": str(folder), "PYTHONUTF8": "1"}  # Kernels must use the folder's code too.
+    command = [sys.executable, "-m", *arguments]
+    result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, encoding="utf-8")
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result
+
+
+def empty_clone(folder: Path) -> Path:
+    """Create a clone that has this checkout's code, but no chapters or labs."""
+    for name in ("ds101", "autograder", "nbgrader_config.py"):
+        (folder / name).symlink_to(ROOT / name)
+    return folder
+
+
+def instructor_files(folder: Path) -> None:
+    """Save an instructor's own lab, and the record of an exam."""
+    with tempfile.TemporaryDirectory() as temporary:
+        clone = empty_clone(Path(temporary))
+        run_module(clone, "ds101", "new-lab", "ticket-office")
+        shutil.copytree(clone / "my-labs", folder / "my-labs", ignore=shutil.ignore_patterns("__pycache__"))
+        run_module(clone, "ds101", "exam", "--count", "3", "--output", "exam")
+        (folder / "exam").mkdir()
+        shutil.copy(clone / "exam/seed.json", folder / "exam")
+
+
+def solved_notebook(folder: Path) -> None:
+    """Save a released lab with the reference solution filled in."""
+    import nbformat
+    from grading_course import solved
+
+    released, source = (nbformat.read(ROOT / top / SOLVED / f"{SOLVED}.ipynb", 4) for top in ("labs", "solutions"))
+    roles = [cell.metadata.nbgrader for cell in source.cells if "nbgrader" in cell.metadata]
+    tasks = {role.grade_id for role in roles if role.solution and not role.grade}
+    nbformat.write(solved(released, source, tasks), folder / f"{SOLVED}.ipynb")
+
+
 def main(folder: Path) -> None:
     def save(name: str, lines: Iterable[str]) -> None:
         (folder / name).write_text("\n".join(lines) + "\n", encoding="utf-8")
 
     save("names.txt", describe(public_names(Path.cwd())))
     save("commands.json", [json.dumps(commands(), indent=1)])
-    save("replays.json", [json.dumps(list(replays(folder)), indent=1, ensure_ascii=False)])
+    by_line = {saved["line"]: saved for saved in replays(folder)}  # lab01 finds the same lines in every runtime.
+    save("replays.json", [json.dumps(list(by_line.values()), indent=1, ensure_ascii=False)])
     for name, make_world in RUNTIMES.items():
         trace = run(make_world(Adder))
         trace.save(folder / f"{name}.json")
         save(f"{name}.txt", [trace.digest(), trace.text()])
     gradebook(folder)
+    instructor_files(folder)
+    solved_notebook(folder)
 
 
 if __name__ == "__main__":
