@@ -3,8 +3,7 @@
 import json
 import os
 import shutil
-import subprocess
-import sys
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -15,39 +14,31 @@ from ds101.course_map import course_map
 from ds101.course_progress import progress
 from ds101.course_upgrade import update_copy
 
-RELEASE = "e354dda"
+# The folder that `ds101 start` created in version 0.1.0 (commit e354dda), which wrote no manifest. Never replace it.
+ORIGINAL_FOLDER = ROOT / "tests/project/compatibility/course_folder_0.1.0.tar.xz"
 NOT_IN_PACKAGE = shutil.ignore_patterns("source", "coverage.toml", "glossary.toml", "references.bib")
-START = """
-import sys, pathlib, ds101.start as start
-assert pathlib.Path(start.__file__).is_relative_to(pathlib.Path.cwd())
-start.course_folder(pathlib.Path(sys.argv[1]))
-"""
-
-
-def copy_material(project: Path, material: Path) -> Path:
-    """Arrange a project's notebooks as they are in an installed package."""
-    shutil.copytree(project / "course", material / "course", ignore=NOT_IN_PACKAGE)
-    shutil.copytree(project / "labs", material / "labs")
-    return material
 
 
 @pytest.fixture(scope="module")
-def original_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Create a course folder with the earlier release's own code."""
-    release = tmp_path_factory.mktemp("release")
-    archive = subprocess.run(["git", "archive", RELEASE, "ds101", "course", "labs"], cwd=ROOT, capture_output=True)
-    if archive.returncode:
-        pytest.skip(f"This clone does not have the commit {RELEASE}.")
-    subprocess.run(["tar", "x"], cwd=release, input=archive.stdout, check=True)
-    copy_material(release, release / "ds101/material")
-    subprocess.run([sys.executable, "-c", START, release / "mine"], cwd=release, check=True)
-    return release / "mine"
+def material(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Arrange the current notebooks as they are in an installed package."""
+    material = tmp_path_factory.mktemp("material")
+    shutil.copytree(ROOT / "course", material / "course", ignore=NOT_IN_PACKAGE)
+    shutil.copytree(ROOT / "labs", material / "labs")
+    return material
 
 
 @pytest.fixture
-def folder(original_folder, tmp_path, monkeypatch) -> Path:
-    monkeypatch.setattr(ds101.start, "MATERIAL", copy_material(ROOT, tmp_path / "material"))
-    return shutil.copytree(original_folder, tmp_path / "mine")
+def folder(material, tmp_path, monkeypatch) -> Path:
+    """Unpack the earlier release's course folder, with the modification times that mark its unsaved chapters."""
+    monkeypatch.setattr(ds101.start, "MATERIAL", material)
+    with tarfile.open(ORIGINAL_FOLDER) as archive:
+        for member in archive:  # `extractall` needs a filter in new versions of Python, and rejects one in old ones.
+            path = tmp_path / "mine" / member.name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(archive.extractfile(member).read())
+            os.utime(path, (member.mtime, member.mtime))
+    return tmp_path / "mine"
 
 
 def save(notebook: Path, run: bool = False) -> bytes:
@@ -65,6 +56,7 @@ def sources(notebook: Path) -> list[str]:
     return ["".join(cell["source"]) for cell in json.loads(notebook.read_bytes())["cells"]]
 
 
+@pytest.mark.slow
 def test_unchanged_files_are_replaced_even_if_they_were_saved_or_copied(folder, capsys):
     save(folder / "course/04-when-calls-fail.ipynb")
     save(folder / "labs/lab11-gossip/lab11-gossip.ipynb")
@@ -82,6 +74,7 @@ def test_unchanged_files_are_replaced_even_if_they_were_saved_or_copied(folder, 
     assert [part.name for part in progress(folder, "course")] == list(course_map(ROOT))
 
 
+@pytest.mark.slow
 def test_the_students_work_is_kept_and_reported_once(folder, capsys):
     work = {folder / name: save(folder / name, run=True) for name in (
         "course/04-when-calls-fail.ipynb", "course/08-agreement.ipynb", "labs/lab11-gossip/lab11-gossip.ipynb",
@@ -101,6 +94,7 @@ def test_the_students_work_is_kept_and_reported_once(folder, capsys):
     assert (renamed.title, renamed.is_done) == ("Consensus", True)
 
 
+@pytest.mark.slow
 def test_the_chapters_in_a_clone_are_upgraded_too(folder):
     (folder / "course").rename(folder / "my-chapters")
     shutil.copytree(ROOT / "course", folder / "course")
