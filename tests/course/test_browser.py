@@ -7,7 +7,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import threading
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -19,16 +18,16 @@ from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell, new_notebook
 from paths import ROOT
 from playwright.sync_api import Page, Response, expect
-from survivors import wait_until
+from survivors import LONG_TIMEOUT, eventually, wait_until
 
 from ds101.live.trace_columns import HIDDEN_KINDS
 from ds101.widgets import quiz
 
 FILES = ["Makefile", "start.py", "pyproject.toml", "nbgrader_config.py"]
 FOLDERS = ["course", "labs"]
-ADDRESS = re.compile(r"http://127\.0\.0\.1:\d+/lab\S*token=\w+")
+ADDRESS = re.compile(r"http://127\.0\.0\.1:\d+/lab\S*token=\w+(?=\s)")
 
-pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
 
 
 @pytest.fixture
@@ -53,28 +52,23 @@ def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
         "JUPYTER_CONFIG_DIR": str(tmp_path / "config"),
         "JUPYTER_RUNTIME_DIR": str(tmp_path / "runtime"),
     }
-    command = ["make", "start"]
-    with subprocess.Popen(
-        command,
-        cwd=clone,
-        env=environment,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.PIPE,
-        text=True,
-        process_group=0,
-    ) as lab:
-        assert lab.stderr is not None
-        log_lines = iter(lab.stderr.readline, "")
-        url = next(match[0] for line in log_lines if (match := ADDRESS.search(line)))
-        reader = threading.Thread(target=lab.stderr.read)  # Otherwise the server would block on a full pipe.
-        reader.start()
-        yield lab.pid, url
-        os.killpg(lab.pid, signal.SIGTERM)
-        with suppress(subprocess.TimeoutExpired):  # JupyterLab occasionally hangs during shutdown.
+    log = tmp_path / "jupyterlab.log"
+    with log.open("w") as output:
+        lab = subprocess.Popen(
+            ["make", "start"], cwd=clone, env=environment, stdout=output, stderr=output, process_group=0
+        )
+    try:
+        eventually(lambda: ADDRESS.search(log.read_text()) or lab.poll() is not None, LONG_TIMEOUT)
+        match = ADDRESS.search(log.read_text())
+        assert match, log.read_text()
+        yield lab.pid, match[0]
+    finally:
+        with suppress(ProcessLookupError, subprocess.TimeoutExpired):  # JupyterLab occasionally hangs during shutdown.
+            os.killpg(lab.pid, signal.SIGTERM)
             lab.wait(timeout=20)
         with suppress(ProcessLookupError):
             os.killpg(lab.pid, signal.SIGKILL)
-        reader.join()
+        lab.wait()
 
 
 @pytest.fixture
@@ -94,7 +88,9 @@ def response_to(method: str, end: str) -> Callable[[Response], bool]:
 
 def saved(page: Page, notebook: Path, condition: Callable[[list[NotebookNode]], bool]) -> list[NotebookNode]:
     """Save the notebook from the browser repeatedly until its code cells meet a condition, and return them."""
-    while True:
+    code: list[NotebookNode] = []
+
+    def save() -> bool:
         # The file is written in place, so it is complete only once the PUT returns. JupyterLab also ignores
         # further save commands until it has created the checkpoint.
         with (
@@ -103,9 +99,11 @@ def saved(page: Page, notebook: Path, condition: Callable[[list[NotebookNode]], 
         ):
             choose(page, "File", "docmanager:save")
         cells = nbformat.read(notebook, as_version=4).cells
-        code = [cell for cell in cells if cell.cell_type == "code" and cell.source]
-        if condition(code):
-            return code
+        code[:] = [cell for cell in cells if cell.cell_type == "code" and cell.source]
+        return condition(code)
+
+    wait_until(save, LONG_TIMEOUT)
+    return code
 
 
 def all_have_run(cells: list[NotebookNode]) -> bool:
@@ -131,6 +129,7 @@ def test_chapter_00_opens_and_runs_from_top_to_bottom(address, page, clone):
     answer_the_quiz_by_keyboard(page)
 
 
+MAX_STEPS = 200
 VIEW = "document.querySelector('.ds101-player')"
 LED_BY = f"([node, leader]) => {VIEW}.run.valuesOf(node, Infinity).leader === leader"
 
@@ -152,7 +151,9 @@ def test_faults_can_be_injected_into_a_live_election_and_its_script_reproduces_t
     page.wait_for_function(LED_BY, arg=["n1", "n5"])
     play.click()
     heartbeat = player.locator(".dot[title='Heartbeat from n5 to n1']")
-    while not heartbeat.count():
+    for _ in range(MAX_STEPS):
+        if heartbeat.count():
+            break
         player.get_by_role("button", name="Step forward").click()
         page.wait_for_function(f"!{VIEW}.view.live.pending")
     heartbeat.first.click()
@@ -283,7 +284,7 @@ def test_answers_survive_a_reload_and_a_new_kernel(server, page, clone):
     for answer in answers:
         answer.check()
     file = clone / "course/.ds101-answers.json"
-    wait_until(lambda: file.exists() and len(json.loads(file.read_text())) == 2)
+    wait_until(lambda: file.exists() and len(json.loads(file.read_text())) == 2, LONG_TIMEOUT)
     saved(page, notebook, all_have_run)
 
     page.reload()

@@ -2,7 +2,6 @@
 
 import re
 import runpy
-import sys
 
 import pytest
 from paths import ROOT
@@ -10,7 +9,7 @@ from typer.testing import CliRunner
 
 from ds101.cli import app
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the instructor's commands require Linux")
+pytestmark = pytest.mark.needs("linux")  # The instructor's commands exist only there.
 
 PAGE = (ROOT / "docs/cli.md").read_text(encoding="utf-8")
 SECTIONS = dict(re.findall(r"^### ds101 (\w+)\n(.*?)(?=^#|\Z)", PAGE, re.M | re.S))

@@ -15,21 +15,10 @@ from paths import ROOT
 IGNORED = shutil.ignore_patterns(".*", "build", "submitted", "__pycache__")
 
 
-@pytest.fixture
-def micromamba() -> str:
-    path = shutil.which("micromamba")
-    if path is None:
-        pytest.skip("micromamba is not installed")
-    search = [path, "search", "--channel", "conda-forge", "python=3.13"]
-    if subprocess.run(search, capture_output=True, check=False).returncode:
-        pytest.skip("conda-forge is unreachable")
-    return path
-
-
-@pytest.mark.notebook
-@pytest.mark.cluster
+@pytest.mark.extended
+@pytest.mark.needs("conda-forge")
 @pytest.mark.timeout(900)
-def test_a_chapter_runs_in_the_conda_environment(micromamba: str, tmp_path: Path) -> None:
+def test_a_chapter_runs_in_the_conda_environment(tmp_path: Path) -> None:
     course, environment = tmp_path / "course", tmp_path / "environment"
     shutil.copytree(ROOT, course, ignore=IGNORED)
     variables = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "VIRTUAL_ENV"))}
@@ -38,7 +27,8 @@ def test_a_chapter_runs_in_the_conda_environment(micromamba: str, tmp_path: Path
         result = subprocess.run(command, cwd=course, env=variables, capture_output=True, text=True, check=False)
         assert result.returncode == 0, result.stdout + result.stderr
 
-    run(micromamba, "create", "--yes", "--prefix", str(environment), "--file", "environment.yml")
+    # Most of the environment's modules are never imported, so compiling them in advance would waste time.
+    run("micromamba", "create", "--yes", "--no-pyc", "--prefix", str(environment), "--file", "environment.yml")
     variables["PATH"] = f"{environment / 'bin'}{os.pathsep}{variables['PATH']}"
     run("jupyter", "execute", "--timeout=120", "--output=executed", "course/00-start-here.ipynb")
     executed = nbformat.read(course / "course" / "executed.ipynb", as_version=4)

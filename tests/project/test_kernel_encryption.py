@@ -5,18 +5,14 @@ import os
 import socket
 import subprocess
 import sys
-import time
 from contextlib import suppress
 from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
-import zmq
 from jupyter_client import BlockingKernelClient
-from jupyter_client.manager import KernelManager
+from survivors import LONG_TIMEOUT, eventually
 
 from ds101 import start
-
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(180)]
 
 SERVER = """
 import sys, pathlib, zmq
@@ -27,26 +23,30 @@ open_jupyterlab(pathlib.Path.cwd(), "course", ["--no-browser", "--ip=127.0.0.1",
 """
 
 
+def server_info(server, runtime):
+    """Return the server's address and token, or None if it is not ready yet."""
+    assert server.poll() is None
+    with suppress(OSError, ValueError):
+        (path,) = runtime.glob("jpserver-*.json")
+        info = json.loads(path.read_text())
+        # Jupyter writes that file before it starts to listen.
+        socket.create_connection(("127.0.0.1", info["port"])).close()
+        return info
+    return None
+
+
 def start_kernel(server, runtime):
     """Start a kernel through the server's API, and return the path of its connection file."""
-    while True:
-        assert server.poll() is None
-        with suppress(OSError, ValueError):  # The server is not ready yet.
-            (path,) = runtime.glob("jpserver-*.json")
-            info = json.loads(path.read_text())
-            # Jupyter writes that file before it starts to listen.
-            socket.create_connection(("127.0.0.1", info["port"])).close()
-            break
-        time.sleep(0.05)
+    info = eventually(lambda: server_info(server, runtime), LONG_TIMEOUT)
+    assert info, "the server did not start"
     request = Request(f"{info['url']}api/kernels", b"{}", {"Authorization": f"token {info['token']}"})
-    with build_opener(ProxyHandler({})).open(request) as response:
+    with build_opener(ProxyHandler({})).open(request, timeout=LONG_TIMEOUT) as response:
         return runtime / f"kernel-{json.load(response)['id']}.json"
 
 
-@pytest.mark.parametrize("has_curve", [True, False])
+@pytest.mark.extended
+@pytest.mark.parametrize("has_curve", [pytest.param(True, marks=pytest.mark.needs("kernel encryption")), False])
 def test_a_jupyterlab_kernel_runs_code_and_encrypts_its_traffic_if_supported(has_curve, tmp_path):
-    if has_curve and not (hasattr(KernelManager, "transport_encryption") and zmq.has("curve")):
-        pytest.skip("the installed Jupyter cannot encrypt kernel traffic")
     folders = {f"JUPYTER_{name}_DIR": str(tmp_path / name) for name in ("RUNTIME", "CONFIG", "DATA")}
     with (tmp_path / "log").open("w") as log:
         command = [sys.executable, "-c", SERVER, str(has_curve)]
@@ -66,6 +66,7 @@ def test_a_jupyterlab_kernel_runs_code_and_encrypts_its_traffic_if_supported(has
     assert (start.NOT_ENCRYPTED in (tmp_path / "log").read_text()) != has_curve
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "old"), [("jupyter_client.manager.KernelManager", object), ("ipykernel.kernelspec.get_kernel_dict", dict)]
 )
@@ -75,5 +76,6 @@ def test_old_jupyter_packages_get_a_warning_instead_of_the_option(name, old, mon
     assert "cannot encrypt" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_the_users_own_choice_is_not_overridden():
     assert start._encryption_options(["--KernelManager.transport_encryption=disabled"]) == []

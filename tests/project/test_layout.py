@@ -44,6 +44,7 @@ def test_every_file_that_the_architecture_page_names_exists():
     assert {name for name in named if not ((LIBRARY / name).exists() or (LIBRARY.parent / name).exists())} == set()
 
 
+@pytest.mark.slow
 def test_every_example_in_a_docstring_runs():
     for path in (path for package in PACKAGES for path in package.glob("*.py")):
         for node in ast.walk(ast.parse(path.read_text())):
@@ -68,6 +69,7 @@ def test_only_exported_names_are_visible():
     assert all(hasattr(ds101, name) for name in visible)
 
 
+@pytest.mark.subprocess
 def test_importing_one_name_loads_no_other_package():
     command = (
         "import sys; from ds101 import Node; print(sorted(name for name in sys.modules if name.startswith('ds101')))"

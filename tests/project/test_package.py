@@ -12,7 +12,6 @@ import pytest
 from paths import ROOT
 
 import ds101.start
-from autograder.grading.release import bundle, leaks
 from ds101.course_upgrade import UNSAVED_MTIME
 from ds101.errors import Ds101Error
 
@@ -58,7 +57,10 @@ def course_folder(python: Path, home: Path, *arguments: str) -> str:
     return result.stdout.strip() or result.stderr.strip().splitlines()[-1]
 
 
+@pytest.mark.extended
 def test_the_wheel_has_the_student_material_and_no_solutions(wheel):
+    from autograder.grading.release import bundle, leaks
+
     with zipfile.ZipFile(wheel) as archive:
         files = {name.removeprefix(MATERIAL): archive.read(name) for name in archive.namelist()}
     assert list(leaks(ROOT, files)) == []
@@ -69,6 +71,7 @@ def test_the_wheel_has_the_student_material_and_no_solutions(wheel):
     assert not [name for name in files if name.startswith(("autograder/", "solutions/", "tests/"))]
 
 
+@pytest.mark.extended
 def test_the_course_is_copied_to_the_home_folder_without_overwriting_anything(python, home):
     folder = home / "ds101-course"
     assert course_folder(python, home) == str(folder)
@@ -83,6 +86,7 @@ def test_the_course_is_copied_to_the_home_folder_without_overwriting_anything(py
     assert (folder / "course/quizzes/00.toml").is_file(), "A missing file should be restored."
 
 
+@pytest.mark.extended
 def test_a_chapter_is_refreshed_until_the_student_saves_it(python, home):
     course_folder(python, home)
     unsaved, saved = (
@@ -112,11 +116,13 @@ def test_a_clone_keeps_the_students_chapters_in_a_separate_folder(tmp_path):
     assert chapter.read_text() == "my notes"
 
 
+@pytest.mark.extended
 def test_the_student_can_choose_a_folder_and_later_start_from_inside_it(python, home):
     assert course_folder(python, home, "mine") == str(home / "mine")
     assert course_folder(python, home / "mine/labs") == str(home / "mine")
 
 
+@pytest.mark.extended
 def test_a_folder_with_unrelated_files_is_left_alone(python, home):
     (home / "work/course").mkdir(parents=True)
     (home / "work/course/thesis.txt").touch()
@@ -126,18 +132,20 @@ def test_a_folder_with_unrelated_files_is_left_alone(python, home):
     assert [path.name for path in (home / "work").rglob("*")] == ["course", "thesis.txt"]
 
 
+@pytest.mark.extended
 def test_the_help_lists_only_commands_that_work_without_a_clone(python, home):
     output = run(python, home, "-m", "ds101", "--help").stdout
     offered = [line.split()[1] for line in output.splitlines() if line.startswith("│ ") and line[2].isalpha()]
     assert offered == ["start", "progress", "check", "judge"]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("command", ["notebooks", "coverage"])
 def test_a_maintainer_command_explains_that_it_needs_a_clone(python, home, command):
     assert "Run it in a clone of ds101, after `make install`" in run(python, home, "-m", "ds101", command).stderr
 
 
-@pytest.mark.cluster
+@pytest.mark.extended
 def test_a_lab_can_be_checked_from_any_directory(python, home):
     before = run(python, home, "-m", "ds101", "check", "lab01")
     assert before.stderr.startswith("Cannot find lab01-*.ipynb. Run `ds101 start` to get the notebook")

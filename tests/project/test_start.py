@@ -15,7 +15,6 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-pytestmark = pytest.mark.timeout(600)  # Creating an environment writes thousands of files.
 SETTINGS = "ds101/jupyter/labconfig/default_setting_overrides.json"
 # A minimal build backend for the editable install. It replaces hatchling, which the stand-in's lock file lacks.
 BACKEND = """
@@ -85,15 +84,18 @@ def has(project: Path, modules: str) -> bool:
     )
 
 
+@pytest.mark.extended
 def test_an_up_to_date_installation_only_opens_the_course(project):
     assert start(project, "--no-browser").stdout == "opened with ['start', '--no-browser']\n"
     assert start(project, "--install").stdout == ""
 
 
+@pytest.mark.extended
 def test_our_settings_apply_when_jupyterlab_is_started_directly(project):
     assert (project / ".venv/etc/jupyter/labconfig/default_setting_overrides.json").is_file()
 
 
+@pytest.mark.extended
 def test_a_changed_lock_file_is_installed_and_extra_packages_are_kept(project):
     site = subprocess.check_output([python_of(project), "-c", "import first; print(first.__file__)"], text=True).strip()
     Path(site).with_name("mine.py").touch()
@@ -102,6 +104,7 @@ def test_a_changed_lock_file_is_installed_and_extra_packages_are_kept(project):
     assert has(project, "second, mine")
 
 
+@pytest.mark.extended
 def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
     add_to_lock(project, "third")
     wheel = project / "wheels/third-1-py3-none-any.whl"
@@ -114,6 +117,7 @@ def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
     assert start(project).stdout.endswith("opened with ['start']\n")
 
 
+@pytest.mark.extended
 def test_a_symlinked_environment_is_used_but_not_modified(project, tmp_path):
     shutil.copytree(project / "ds101", tmp_path / "ds101")
     shutil.copy(project / "start.py", tmp_path)
@@ -121,6 +125,7 @@ def test_a_symlinked_environment_is_used_but_not_modified(project, tmp_path):
     assert start(tmp_path).stdout == "opened with ['start']\n"
 
 
+@pytest.mark.extended
 def test_an_environment_whose_python_is_gone_does_not_work(project):
     works = f"import runpy; print(runpy.run_path({str(project / 'start.py')!r})['environment_works']())"
     python = python_of(project)
@@ -130,6 +135,7 @@ def test_an_environment_whose_python_is_gone_does_not_work(project):
     away.rename(python)
 
 
+@pytest.mark.extended
 def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(project):
     (project / "labs").mkdir()
     (project / "labs/mine.txt").write_text("a week's work")
@@ -144,6 +150,7 @@ def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(proje
     moved.rename(project)
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize(("version", "name"), [((3, 9), "3.9"), ((3, 16), "3.16")])
 def test_an_unsupported_python_gets_a_one_line_error(tmp_path, version, name):
     shutil.copy(ROOT / "start.py", tmp_path)
@@ -156,6 +163,8 @@ def test_an_unsupported_python_gets_a_one_line_error(tmp_path, version, name):
     assert not (tmp_path / ".venv").exists()
 
 
+@pytest.mark.subprocess
+@pytest.mark.needs("posix")
 def test_the_error_for_an_unsupported_python_suggests_a_supported_one(tmp_path):
     (tmp_path / "python3.13").symlink_to(sys.executable)
     script = f"import runpy; print(runpy.run_path({str(ROOT / 'start.py')!r})['unsupported_python_message']())"

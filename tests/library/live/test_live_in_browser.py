@@ -114,7 +114,9 @@ def test_a_message_can_be_dropped_in_the_past_and_reset_restores_the_run(opened:
     world = election()
     original, page = world.trace.events, opened(world)
     page.locator(".frame").press("Home")
-    while not page.locator(".dot").count():
+    for _ in original:  # There are no more steps than events.
+        if page.locator(".dot").count():
+            break
         page.get_by_role("button", name="Step forward").click()
     message = page.locator(".dot").first
     title = message.get_attribute("title")

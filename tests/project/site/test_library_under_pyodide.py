@@ -2,10 +2,8 @@
 
 import ast
 import json
-import os
 import re
 import runpy
-import shutil
 import subprocess
 from dataclasses import dataclass
 
@@ -13,8 +11,11 @@ import jupytext
 import pytest
 from election import election_digest
 from paths import ROOT
+from requirements import require
 
 from ds101.browser import Kernel
+
+pytestmark = pytest.mark.extended
 
 NODE_LABS = sorted(path for path in (ROOT / "solutions").glob("lab*.py") if path.name >= "lab02")
 QUICK_LAB = "lab05"
@@ -67,8 +68,7 @@ class Result:
 @pytest.fixture(scope="module")
 def run():
     """Yield a function that runs cells in a fresh namespace, and returns the result of the last one."""
-    if not shutil.which("npm") and os.environ.get("CI") != "true":
-        pytest.skip("Downloading Pyodide needs npm. To install it, run: sudo apt-get install npm")
+    require("npm")
     downloads = runpy.run_path(str(ROOT / "docs/site/downloads.py"))
     paths = [downloads["node_modules"]() / "pyodide", ROOT / "ds101", *downloads["wheels"]()]
     command = [downloads["program"]("node"), ROOT / "tests/support/pyodide_kernel.mjs", *paths]
@@ -102,10 +102,12 @@ def test_a_seed_gives_the_same_run_as_on_cpython(run):
     assert run(source, "print(election_digest())").printed == f"{election_digest()}\n"
 
 
-@pytest.mark.parametrize("lab", NODE_LABS, ids=lambda path: path.name[:5])
-def test_a_reference_solution_gets_full_practice_points_in_the_same_runs_as_on_cpython(run, lab, count):
-    if not count(lab.name.startswith(QUICK_LAB), True):
-        pytest.skip("This lab runs under Pyodide only in `make soak`.")
+@pytest.mark.parametrize(
+    "lab",
+    [pytest.param(lab, marks=() if lab.name.startswith(QUICK_LAB) else pytest.mark.soak) for lab in NODE_LABS],
+    ids=lambda path: path.name[:5],
+)
+def test_a_reference_solution_gets_full_practice_points_in_the_same_runs_as_on_cpython(run, lab):
     *definitions, check = first_task(lab)
     cells = [*definitions, RECORD_RUNS, check]
     result = run(*cells)

@@ -9,7 +9,7 @@ import pytest
 from paths import ROOT
 from playwright.sync_api import Page
 
-pytestmark = [pytest.mark.notebook, pytest.mark.timeout(300)]
+pytestmark = pytest.mark.extended
 
 
 class Links(HTMLParser):

@@ -21,6 +21,8 @@ NEEDS_JUPYTER = re.compile(
     r"Run All|\bkernel\b|Jupyter|\[\*\]|toolbar|new cell|copy the cells?\b|on your (own )?computer", re.IGNORECASE
 )
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def pages(monkeypatch):

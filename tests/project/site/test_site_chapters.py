@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-pytestmark = [pytest.mark.browser, pytest.mark.notebook]
+pytestmark = pytest.mark.browser
 
 
 def cell_with(page: Page, code: str) -> Locator:

@@ -13,12 +13,8 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-from autograder.grading.release import bundle, leaks
-
 SOURCE = ROOT / "docs/site"
 LOADED_BYTES = "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
-
-pytestmark = pytest.mark.timeout(600)
 
 
 def test_every_npm_package_is_pinned_by_a_hash_and_not_by_a_url():
@@ -30,6 +26,7 @@ def test_every_npm_package_is_pinned_by_a_hash_and_not_by_a_url():
     assert {"node_modules/@esbuild/linux-x64", "node_modules/@esbuild/darwin-arm64"} <= set(lock)
 
 
+@pytest.mark.subprocess
 def test_a_build_without_npm_says_how_to_install_it_and_caches_nothing(tmp_path):
     code = "import downloads, pathlib, sys; downloads.CACHE = pathlib.Path(sys.argv[1]); downloads.node_modules()"
     environment = os.environ | {"PATH": str(tmp_path)}
@@ -61,14 +58,16 @@ def test_every_page_loads_under_1_mb_without_errors_python_or_other_hosts(site, 
     assert problems == []
 
 
-@pytest.mark.notebook
+@pytest.mark.extended
 def test_python_and_the_editor_add_under_10_mb_even_if_the_server_compresses_nothing(site):
     files = [site / "_static/editor.js", *(path for path in (site / "_static/python").rglob("*") if path.is_file())]
     assert 5_000_000 < sum(path.stat().st_size for path in files) < 10_000_000
 
 
-@pytest.mark.notebook
+@pytest.mark.extended
 def test_the_library_archive_has_only_files_that_students_receive(site):
+    from autograder.grading.release import bundle, leaks
+
     (path,) = site.glob("_static/python/files/packages.zip.*")
     with zipfile.ZipFile(io.BytesIO(gzip.decompress(path.read_bytes()))) as archive:
         files = {name: archive.read(name) for name in archive.namelist()}
@@ -78,7 +77,7 @@ def test_the_library_archive_has_only_files_that_students_receive(site):
     assert list(leaks(ROOT, library)) == []
 
 
-@pytest.mark.notebook
+@pytest.mark.extended
 def test_the_site_includes_the_licenses_of_what_it_distributes(site: Path):
     text = (site / "_static/licenses.txt").read_text(encoding="utf-8")
     for name in ("pyodide", "@codemirror/view", "@lezer/python", "dompurify", "msgspec", "cloudpickle"):

@@ -3,11 +3,12 @@
 import re
 
 import pytest
+from browser_fixtures import TIMEOUT_MS
 from playwright.sync_api import Locator, Page, Route, expect
 
-pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
-WAIT_MS = 180_000
+MAX_TAB_STOPS = 200
 PYTHON_FILES = "**/_static/python/files/*"
 # Playback is slow enough for people to follow, so the tests make the animation's clock run faster.
 FAST_FORWARD = "const frame = requestAnimationFrame; requestAnimationFrame = (draw) => frame((now) => draw(6 * now));"
@@ -29,7 +30,7 @@ def test_a_click_crashes_the_leader_once_python_has_loaded_and_the_keyboard_cras
     released.append(True)
     for route in held:
         route.continue_()
-    button(page, "Restart n5 (crashed)").wait_for(timeout=3 * WAIT_MS)  # Python starts slowly on a busy machine.
+    button(page, "Restart n5 (crashed)").wait_for(timeout=3 * TIMEOUT_MS)  # This includes the start of Python.
     button(page, "Crash n4 (leader)").wait_for()
     button(page, "Crash n1 (follows n4)").wait_for()
     assert page.get_by_text("Live in Python").is_visible()
@@ -40,7 +41,7 @@ def test_a_click_crashes_the_leader_once_python_has_loaded_and_the_keyboard_cras
     page.keyboard.press("Enter")
     button(page, "Crash n3 (leader)").wait_for()
     expect(button(page, "Restart n4 (crashed)")).to_be_focused()
-    expect(page.locator("[aria-live=polite]")).to_contain_text("n3 is the leader", timeout=WAIT_MS)
+    expect(page.locator("[aria-live=polite]")).to_contain_text("n3 is the leader")
 
     button(page, "Reset").click()
     assert page.get_by_text("Recording", exact=True).is_visible()
@@ -61,10 +62,14 @@ def test_the_recording_plays_without_python_and_a_failed_download_is_reported(pa
     assert sum(len(response.body()) for response in responses) < 1_000_000
 
     page.route(PYTHON_FILES, lambda route: route.abort())
-    while page.evaluate("document.activeElement.ariaLabel") != "Crash n5 (leader)":
+    for _ in range(MAX_TAB_STOPS):
+        if page.evaluate("document.activeElement.ariaLabel") == "Crash n5 (leader)":
+            break
         page.keyboard.press("Tab")
+    else:
+        pytest.fail("The Tab key never reaches the leader.")
     page.keyboard.press("Space")
-    expect(page.get_by_role("alert")).to_contain_text("could not be downloaded", timeout=WAIT_MS)
+    expect(page.get_by_role("alert")).to_contain_text("could not be downloaded")
     assert page.get_by_text("Recording", exact=True).is_visible()
     button(page, "Crash n5 (leader)").wait_for()
 
@@ -88,5 +93,5 @@ def test_the_counterexample_matches_its_caption_and_follows_the_theme_switch(pag
     expect(diagram).to_contain_text(re.compile(r"Put\(value=1\).*Got\(value=0\)", re.S))
     page.get_by_role("button", name="themes").click()
     dark = "rgb(18, 23, 29)"
-    expect(page.locator("body")).to_have_css("background-color", dark, timeout=WAIT_MS)
+    expect(page.locator("body")).to_have_css("background-color", dark)
     expect(diagram.locator(".d-card")).to_have_css("fill", dark)

@@ -9,18 +9,17 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from nbgrader.api import Gradebook
 from paths import ROOT
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
 LAB = "lab05-logical-clocks"
 LABS = sorted(path.parent.name for path in ROOT.glob("labs/*/*.ipynb"))
 TASK = "Code for Task 3 · Sort events into a total order"
 CHECK = "Check for Task 3 · Sort events into a total order"
 ANSWER = "Your answer to question 1"
-TIMEOUT = 400_000  # milliseconds
+CHECK_TIMEOUT_MS = 400_000
 
 
 @pytest.fixture
@@ -47,7 +46,7 @@ def write(page: Page, label: str, code: str) -> None:
 def run_check(page: Page) -> str:
     """Run the check to its end, and return the text of its cell, which includes the status and any traceback."""
     toolbar(page, CHECK).get_by_role("button", name="Run the check").click()
-    expect(toolbar(page, CHECK).get_by_role("button", name="Stop")).to_be_hidden(timeout=TIMEOUT)
+    expect(toolbar(page, CHECK).get_by_role("button", name="Stop")).to_be_hidden(timeout=CHECK_TIMEOUT_MS)
     return page.locator(".cell").filter(has=toolbar(page, CHECK)).inner_text()
 
 
@@ -63,7 +62,7 @@ def released() -> dict:
 
 
 def expect_answer(page: Page, text: str, label: str = ANSWER) -> None:
-    expect(page.get_by_label(label)).to_have_value(text, timeout=TIMEOUT)
+    expect(page.get_by_label(label)).to_have_value(text)
 
 
 def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(context, site_url, tmp_path, bubblewrap):
@@ -73,16 +72,16 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
 
     write(page, TASK, "def total_order(log):\n    return sorted(log, key=lambda entry: entry.wall)")
     assert "Practice score: 0 of 4 points." in (text := run_check(page)), text
-    expect(page.frame_locator(".ds101-frame").locator("body")).to_contain_text("happened before", timeout=TIMEOUT)
+    expect(page.frame_locator(".ds101-frame").locator("body")).to_contain_text("happened before")
     write(page, TASK, solution)
-    expect(toolbar(page, CHECK)).to_contain_text("The code has changed", timeout=TIMEOUT)
+    expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
 
     write(page, TASK, "while True: pass")
     toolbar(page, CHECK).get_by_role("button", name="Run the check").click()
-    expect(toolbar(page, CHECK)).to_contain_text(f"Running “{TASK}” first", timeout=TIMEOUT)
+    expect(toolbar(page, CHECK)).to_contain_text(f"Running “{TASK}” first")
     toolbar(page, CHECK).get_by_role("button", name="Stop").click()
-    expect(toolbar(page, CHECK)).to_contain_text("Stopped.", timeout=TIMEOUT)
+    expect(toolbar(page, CHECK)).to_contain_text("Stopped.")
     write(page, TASK, solution)
     page.get_by_label(ANSWER).fill(answer)
     page.reload()
@@ -103,6 +102,8 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     command = [Path(sys.executable).with_name("ds101"), "grade", "lab05"]
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
+    from nbgrader.api import Gradebook
+
     with Gradebook(f"sqlite:///{tmp_path / 'gradebook.db'}") as book:
         grades = book.find_submission_notebook(LAB, LAB, "ada").grades
         assert {grade.name: grade.auto_score for grade in grades if grade.auto_score} == {"check-order": 4}
@@ -122,7 +123,7 @@ def test_two_tabs_share_a_draft_and_a_reset_needs_confirmation(context, site_url
         first.get_by_role("button", name=name).click()
     first.reload()
     expect_answer(first, "from the first tab")
-    expect(first.get_by_role("textbox", name=TASK)).to_have_text("mine = 1", timeout=TIMEOUT)
+    expect(first.get_by_role("textbox", name=TASK)).to_have_text("mine = 1")
 
     first.once("dialog", lambda dialog: dialog.accept())
     first.get_by_role("button", name="Reset lab").click()

@@ -8,9 +8,8 @@ import pytest
 from paths import ROOT
 from playwright.sync_api import Page, expect
 
-pytestmark = [pytest.mark.notebook, pytest.mark.browser, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
-TIMEOUT_MS = 180_000
 MAX_CODE_BYTES = 50_000
 UNICODE = 'print("Grüße, 世界 🌍 <b>&amp;</b>")'
 
@@ -44,7 +43,7 @@ class Playground:
 
 
 def shows(locator, text: str) -> None:
-    expect(locator).to_contain_text(text, timeout=TIMEOUT_MS)
+    expect(locator).to_contain_text(text)
 
 
 def link_to(code: bytes) -> str:

@@ -3,13 +3,15 @@
 import json
 import socket
 from collections.abc import Iterator
+from contextlib import ExitStack
 
 import pytest
+from browser_fixtures import open_page
 from playwright.sync_api import Browser, Page, expect
+from survivors import LONG_TIMEOUT, eventually
 
-pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.browser
 
-TIMEOUT_MS = 240_000
 SETUP = """async (url) => {
   document.body.innerHTML = '<div id="progress"></div><div id="output"></div>';
   const { Python } = await import(url + "_static/python/client.js");
@@ -66,9 +68,8 @@ def run(page: Page, source: str) -> dict[str, object]:
 @pytest.fixture(scope="module")
 def client(browser: Browser, site_url: str) -> Iterator[Page]:
     """Yield a page with a client. The tests share it, because starting Python is slow."""
-    with browser.new_context() as context:
-        context.set_default_timeout(TIMEOUT_MS)
-        yield prepare(context.new_page(), site_url)
+    with ExitStack() as stack:
+        yield prepare(open_page(browser, stack), site_url)
 
 
 @pytest.fixture
@@ -98,8 +99,8 @@ def test_code_cannot_reach_the_page_its_storage_or_the_network(client, listener)
             self.outcomes = JSON.stringify(results.map((result) => result.status));
         }}) }}"""
     assert run(client, f"import js\njs.outcomes = ''\njs.eval({script!r})")["ok"]
-    while not (outcomes := client.evaluate("python.evaluate('js.outcomes')")):
-        pass
+    outcomes = eventually(lambda: client.evaluate("python.evaluate('js.outcomes')"), LONG_TIMEOUT)
+    assert outcomes, "some attempts neither succeeded nor failed"
     succeeded = [code for code, status in zip(attempts, json.loads(outcomes), strict=True) if status == "fulfilled"]
     assert succeeded == attempts[:1]
     assert client.evaluate("python.evaluate('js.origin')") == "null"
