@@ -10,11 +10,11 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from converted_sources import converted
 from paths import ROOT
 
 from ds101.notebooks.bibliography import bibliography
 from ds101.notebooks.citations import citation_keys
-from ds101.notebooks.convert import convert
 from ds101.notebooks.coverage import coverage
 from ds101.trace import Trace
 from ds101.widgets import quiz
@@ -28,13 +28,14 @@ chapters = pytest.mark.parametrize("source", SOURCES, ids=lambda path: path.stem
 
 
 def cells(source: Path, kind: str) -> list[dict]:
-    return [cell for cell in convert(source).cells if cell.cell_type == kind]
+    return [cell for cell in converted(source).cells if cell.cell_type == kind]
 
 
 def prose(source: Path) -> str:
     return "\n\n".join(cell.source for cell in cells(source, "markdown"))
 
 
+@pytest.mark.slow
 def test_finished_chapters_cover_all_of_their_topics():
     assert [str(item) for item in coverage(ROOT) if item.missing] == []
 
@@ -140,6 +141,7 @@ def test_internal_links_are_not_broken(source):
         assert path.is_file() or text.is_file(), target
 
 
+@pytest.mark.subprocess
 def test_the_recorded_raft_runs_match_the_reference_solutions(tmp_path):
     """Chapter 08 describes these runs step by step, so its text must be checked whenever they change."""
     subprocess.run([sys.executable, ROOT / "course/source/recordings_08.py", tmp_path], check=True)

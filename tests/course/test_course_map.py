@@ -3,12 +3,12 @@
 import re
 
 import pytest
+from converted_sources import converted
 from paths import ROOT
 
 from ds101.course_map import course_map
 from ds101.errors import NotebookError
 from ds101.notebooks import sources
-from ds101.notebooks.convert import convert
 
 UNITS = course_map(ROOT)
 TABLE = '[{}]\ntitle = "A"\ntopic = "B"\nminutes = 30\nprerequisites = []\nobjectives = ["C"]\n'
@@ -17,7 +17,7 @@ FIRST = TABLE.format("00-first")
 
 @pytest.fixture(scope="module")
 def notebooks():
-    return {source.short: convert(source.text) for source in sources(ROOT)}
+    return {source.short: converted(source.text) for source in sources(ROOT)}
 
 
 def test_the_map_lists_every_notebook_with_its_objectives():

@@ -6,30 +6,31 @@ import io
 import re
 import tomllib
 import types
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
+from converted_sources import converted
 from paths import ROOT
-
-from ds101.notebooks.convert import convert
 
 COURSE = ROOT / "course"
 MARKER = "# your turn"
 EXPECTED = tomllib.loads(Path(__file__).with_name("exercises.toml").read_text(encoding="utf-8"))
 
 
-def exercises() -> list[Any]:
-    """Return a test case for each exercise: the chapter's cells and the index of the skeleton."""
-    cases = []
+@cache
+def exercises() -> list[tuple[str, list[Any], int]]:
+    """Return each exercise's class name, the cells of its chapter, and the index of its skeleton."""
+    found = []
     for source in sorted(COURSE.glob("source/[0-9][0-9]-*.md")):
-        cells = convert(source).cells
+        cells = converted(source).cells
         for index, cell in enumerate(cells):
             if cell.cell_type == "code" and MARKER in cell.source:
                 name = re.search(r"class (\w+)\([^)]*\):(?!.*\nclass )", cell.source.split(MARKER)[0], re.S)
                 assert name, cell.source
-                cases.append(pytest.param(cells, index, id=re.findall(r"^class (\w+)", cell.source, re.M)[-1]))
-    return cases
+                found.append((re.findall(r"^class (\w+)", cell.source, re.M)[-1], cells, index))
+    return found
 
 
 def solved(skeleton: str, answer: str) -> str:
@@ -87,14 +88,20 @@ class CellRunner:
         raise AssertionError(f"no cell defines {name}")
 
 
-@pytest.mark.parametrize(("cells", "index"), exercises())
-def test_the_answer_passes_the_check_and_the_skeleton_does_not(cells, index, request, monkeypatch):
+def test_every_exercise_has_expected_outputs():
+    assert sorted(name for name, _, _ in exercises()) == sorted(EXPECTED)
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize("name", EXPECTED)
+def test_the_answer_passes_the_check_and_the_skeleton_does_not(name, monkeypatch):
+    ((cells, index),) = [(cells, index) for other, cells, index in exercises() if other == name]
     skeleton = cells[index].source
     after = cells[index + 1 :]
     check = next(cell.source for cell in after if cell.cell_type == "code")
     text = next(cell.source for cell in after if cell.cell_type == "markdown" and "```python" in cell.source)
     answer = re.search(r"```python\n(.*?)```", text, re.S)[1]
-    expectation = EXPECTED[request.node.callspec.id]
+    expectation = EXPECTED[name]
     monkeypatch.chdir(COURSE)
     for code, expected in ((skeleton, expectation["failing"]), (solved(skeleton, answer), expectation["passing"])):
         runner = CellRunner(cells, index, simulated=expectation.get("simulated", False))
