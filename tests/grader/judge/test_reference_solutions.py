@@ -1,0 +1,63 @@
+"""The sandboxed judge gives each lab's reference solution full points."""
+
+from dataclasses import replace
+
+import nbformat
+import pytest
+from paths import ROOT
+
+from autograder.grading.questions import questions_of
+from autograder.jobs import Limits
+from autograder.judge.notebook import judge_notebook
+from autograder.mutants import alternative, labs, reference
+from ds101.labs.export_solution import MIME, serialize_solution
+from ds101.labs.specification import find_lab
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
+TOO_BUSY = "too busy"
+
+
+def exported_reference(lab):
+    """Return a lab's questions, and its notebook with the outputs that the check cells have during grading."""
+    (path,) = (ROOT / "solutions").glob(f"{lab}-*/{lab}-*.ipynb")
+    notebook = nbformat.read(path, as_version=4)
+    questions = [replace(question, size=1) for question in questions_of(notebook.cells, path.stem, b"")]
+    cells = {cell.metadata.get("nbgrader", {}).get("grade_id"): cell for cell in notebook.cells}
+    parts = {part.__name__: part for part in reference(lab)}
+    for question in questions:
+        solution = serialize_solution({name: parts[name] for name in question.parts})
+        cells[question.grade_id].outputs = [nbformat.v4.new_output("display_data", {MIME: solution})]
+    return notebook, questions
+
+
+def assert_loses_no_point(grade):
+    """Accept full points, or a hold because the machine missed deadlines on real processes, which grading retries."""
+    if grade.points is None and grade.retryable and grade.explanations:
+        assert "broken" not in dict(grade.verdicts).values(), grade.text
+        assert all(TOO_BUSY in " ".join(text.split()) for _, text in grade.explanations), grade.text
+    else:
+        assert grade.points == grade.max_points, f"{grade.reason}\n{grade.text}"
+
+
+@pytest.mark.parametrize("lab", labs())
+def test_the_reference_solution_loses_no_point_in_a_few_trials_of_each_property(in_judge_process, lab):
+    notebook, questions = exported_reference(lab)
+    grades = in_judge_process(judge_notebook, notebook, questions, Limits(), "bubblewrap", lab=lab, few_trials=True)
+    for grade in grades:
+        assert_loses_no_point(grade)
+    checked = [title for grade in grades for title, _ in grade.verdicts]
+    assert sorted(checked) == sorted(prop.title for prop in find_lab(lab).properties)
+
+
+@pytest.mark.extended
+def test_a_reference_solution_loses_no_point_in_all_of_a_labs_trials(grade_parts):
+    assert_loses_no_point(grade_parts("lab05", *reference("lab05")))
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(7200)
+@pytest.mark.parametrize("design", [reference, alternative])
+@pytest.mark.parametrize("lab", labs())
+def test_correct_solutions_get_full_points_at_the_size_used_for_grading(grade_parts, lab, design):
+    grade = grade_parts(lab, *design(lab), size=2)
+    assert grade.points == grade.max_points, grade.text

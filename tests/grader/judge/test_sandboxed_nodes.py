@@ -1,0 +1,163 @@
+"""A node behaves the same in a sandbox as in a notebook, in a simulation and under the model checker."""
+
+from collections.abc import Callable
+from fractions import Fraction
+from typing import Any
+
+import pytest
+
+from autograder.judge.evasion_check import ALWAYS_CHECKED
+from autograder.judge.incarnation import memory
+from autograder.mutants import reference
+from ds101 import Call, Node, NodeError, Simulation, on
+from ds101.explorer import explore
+from ds101.labs.lab12 import HeartbeatDue, Member, RequestVote, Vote
+from ds101.labs.stages.student_nodes import Measure, measurable
+from ds101.trace import Trace
+from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
+
+
+class Name(str):
+    """A subclass of `str`, such as a student might use for node names or storage keys."""
+
+
+class Dice(Member):
+    """A node that draws random numbers and sets timers with random delays."""
+
+    def start(self) -> None:
+        self.rolls = self.storage.get("rolls", 0)
+
+    @on(RequestVote)
+    def roll(self, _: RequestVote, sender: str) -> None:
+        self.rolls += 1
+        self.log(f"{self.random.random()} {self.random.getrandbits(32)} {self.random.randrange(5)}")
+        self.storage[Name("rolls")] = self.rolls
+        self.set_timer(HeartbeatDue(), after=(Fraction(1, 100), 0.02))
+        face = self.random.randint(1, 6)
+        self.log(f"{self.now():.3f} {self.random.choice('abc')} {sorted(self.random.sample(range(50), 3))}")
+        self.send(Name(sender), Vote(face, self.random.random() < 0.5))
+
+    @on(HeartbeatDue)
+    def again(self, _: HeartbeatDue) -> None:
+        self.log(f"{self.random.randint(1, 6)} {self.random.randbytes(21).hex()}")
+
+
+Name.__module__ = Dice.__module__ = "__main__"  # Pretend that a notebook defined them.
+
+
+def trace_with_faults(node: type[Node], seed: int, n: int = 5) -> Trace:
+    with Simulation(node, n=n, seed=seed) as world:
+        draw_fault_schedule(
+            world.nodes, seed, 1.0, FaultBudget(crashes=3, pauses=1, partitions=2, links=1, down=2)
+        ).begin(world)
+        world.wait(2.0)
+    return world.trace
+
+
+def test_a_sandboxed_simulation_produces_an_identical_trace(pool: Any, count: Callable[[int, int], int]) -> None:
+    raft = reference("lab12")[2]
+    inside = pool("lab12", raft)["Raft"]
+    for seed in range(count(2, 50)):
+        assert trace_with_faults(inside, seed).text() == trace_with_faults(raft, seed).text()
+
+
+def test_the_trace_is_identical_when_nodes_share_sandboxes(pool: Any) -> None:
+    store = reference("lab13")[2]
+    assert trace_with_faults(pool("lab13", store)["Store"], 1, n=12).text() == trace_with_faults(store, 1, n=12).text()
+
+
+def test_the_trace_is_identical_when_nodes_are_cached_only_while_idle(pool: Any) -> None:
+    raft = reference("lab12")[2]
+    inside = pool("lab12", raft)["Raft"]
+    memory.forget("Raft")  # Treat it as a part that rarely repeats itself.
+    assert trace_with_faults(inside, 1).text() == trace_with_faults(raft, 1).text()
+    assert memory.outcomes
+
+
+def test_random_numbers_the_clock_and_storage_are_the_same_in_a_sandbox(pool: Any) -> None:
+    def run_scenario(dice: type[Node]) -> str:
+        with Simulation(dice, n=2, seed=5) as world:
+            for _ in range(3):
+                world.wait(0.1)
+                world.call("n1", RequestVote(1, 1, 1))
+            world.crash("n1")
+            world.restart("n1")
+            world.call("n1", RequestVote(1, 1, 1))
+            assert world.state("n1")["rolls"] == 4
+        return world.trace.text()
+
+    assert run_scenario(pool("lab12", Dice)["Dice"]) == run_scenario(Dice)
+
+
+class Metronome(Member):
+    """A node that uses `start` as its timer handler."""
+
+    @on(HeartbeatDue)
+    def start(self, _: HeartbeatDue | None = None) -> None:
+        self.log("tick")
+        self.set_timer(HeartbeatDue(), after=0.1)
+
+
+Metronome.__module__ = "__main__"
+
+
+def test_a_node_that_crashes_before_a_draw_can_restart_in_the_same_process(pool: Any, monkeypatch) -> None:
+    monkeypatch.setattr("autograder.judge.evasion_check.EvasionCheck.needs_fresh_process", lambda _: False)
+    with Simulation(pool("lab12", Dice)["Dice"], n=1) as world:
+        world.crash("n1", during=RequestVote, effects=1)
+        world.client("ada").send("n1", RequestVote(1, 1, 1))
+        world.wait(0.1)
+        world.restart("n1")
+        assert isinstance(world.call("n1", RequestVote(1, 1, 1)), Vote)
+
+
+def test_the_memory_quota_applies_to_each_simulation_separately(pool: Any, monkeypatch) -> None:
+    monkeypatch.setattr("autograder.judge.effects.MAX_TOTAL_BYTES", 1_000)
+    monkeypatch.setattr("autograder.judge.effects.quota.remaining", 1_000)  # This restores the quota afterward.
+    dice = pool("lab12", Dice)["Dice"]
+    for _ in range(20):
+        with Simulation(dice, n=1) as world:
+            world.call("n1", RequestVote(1, 1, 1))
+    with pytest.raises(NodeError, match="in total"), Simulation(dice, n=1) as world:
+        world.run({"ada": 20 * [Call("n1", RequestVote(1, 1, 1))]})
+
+
+class Rewriter(Member):
+    """A node that stores the same value after every request."""
+
+    @on(RequestVote)
+    def rewrite(self, request: RequestVote, sender: str) -> None:
+        self.storage["log"] = [{"term": number} for number in range(20)]
+        self.send(sender, Vote(request.term, False))
+
+
+Rewriter.__module__ = "__main__"
+
+
+def test_the_measured_size_of_a_node_does_not_depend_on_which_handler_runs_are_sampled(pool: Any) -> None:
+    node = measurable(pool("lab12", Rewriter)["Rewriter"])
+    memory.forget("Rewriter")
+    sizes = set()
+    with Simulation(node, n=1) as world:
+        for term in range(2 * ALWAYS_CHECKED):
+            world.call("n1", RequestVote(term, 1, 1))
+            sizes.add(world.call("n1", Measure()).size)
+    assert len(sizes) == 1
+
+
+def test_start_can_also_be_an_event_handler(pool: Any) -> None:
+    def run_scenario(metronome: type[Node]) -> str:
+        with Simulation(metronome, n=1, seed=5) as world:
+            world.wait(0.25)
+        return world.trace.text()
+
+    assert run_scenario(pool("lab12", Metronome)["Metronome"]) == run_scenario(Metronome)
+
+
+def test_exploring_sandboxed_nodes_finds_the_same_number_of_states(pool: Any) -> None:
+    raft = reference("lab12")[2]
+    local = explore(raft, 3, timers=2, states=3_000)
+    sandboxed = explore(pool("lab12", raft)["Raft"], 3, timers=2, states=3_000)
+    assert (sandboxed.states, sandboxed.verdict) == (local.states, local.verdict)

@@ -1,0 +1,59 @@
+"""A judge that runs only as many trials as it takes to exercise each property. Everything else about it is real."""
+
+from contextlib import contextmanager, nullcontext
+from functools import partial
+from itertools import count, takewhile
+from unittest.mock import patch
+
+from ds101.labs.stages.evaluator import StageEvaluator
+
+TRIALS = {"simulation": 3, "processes": 1}  # for each task, unless a property needs more
+MAX_STATES = 200  # for each search of the model checker
+LATE_HANDLER_RUNS = range(250, 500)  # the second half of the first growth trial
+
+
+class FewTrials(StageEvaluator):
+    """An evaluator that moves on once a task has run in each kind of stage and the property has been exercised."""
+
+    def __init__(self, parts, asked, effort):
+        super().__init__(parts, asked, effort)
+        for runner in self._runners.values():
+            if runner.stage.kind == "orders":
+                runner.states = MAX_STATES
+            else:
+                runner.search = partial(self._search_briefly, runner, runner.search)
+
+    def _search_briefly(self, runner, search, prop):
+        with short_growth_trials() if runner.stage.name == "CompactStore, growth" else nullcontext():
+            yield from takewhile(lambda _: self._needs_trial(runner, prop), search(prop))
+
+    def _needs_trial(self, runner, prop):
+        kind = runner.stage.kind
+        if sum(other.runs for other in self._runners.values() if other.stage.kind == kind) < TRIALS[kind]:
+            return True
+        stages = [stage for stage in prop.data["worlds"] if stage.kind in (kind, "simulation")]
+        if any(self._runners[stage.name].outcomes[prop.title].held for stage in stages):
+            return False
+        return runner.runs < TRIALS[kind] or runner.stage is stages[-1]
+
+
+@contextmanager
+def short_growth_trials():
+    """Measure lab13's nodes after 120 requests instead of 2,000, with the least favorable sample of handler runs.
+
+    The judge repeats a random sample of the runs, which must not change a measurement. Here, only late runs are chosen.
+    """
+    numbers = count(1)
+    lengths = {"FEW_REQUESTS": 60, "MANY_REQUESTS": 120}
+    with (
+        patch.multiple("ds101.labs.lab13.scenarios.systems", **lengths, MEASURED_REQUESTS=40),
+        patch.multiple("ds101.labs.lab13.properties.task4_snapshots", **lengths),
+        patch("autograder.judge.evasion_check.evasion.is_due", lambda: next(numbers) in LATE_HANDLER_RUNS),
+    ):
+        yield
+
+
+def call_with_few_trials(function, *arguments):
+    """Call one of the judge's functions with `FewTrials`. This runs in the judge's process."""
+    with patch("ds101.labs.stages.evaluator.StageEvaluator", FewTrials):
+        return function(*arguments)
