@@ -158,6 +158,8 @@ def main(fd: int, lab: str, *flags: str) -> None:
     solutions = pickle.loads(sys.stdin.buffer.read())
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)  # Standard input is a file, so data written to it would persist.
     import_for(lab)
+    if "node" not in flags or "checks" in flags:
+        importlib.import_module("ds101.labs.isolated_call")  # `run_function` needs it.
     if "checks" in flags:
         importlib.import_module("ds101.labs.specification").find_lab(lab)
         importlib.import_module("encodings.idna")  # Otherwise, each process imports it when it first opens a socket.

@@ -13,7 +13,6 @@ from autograder.inside.protocol import Call, Raised, Returned, Run
 from autograder.inside.solution import Solution
 from ds101.canonical.binary import from_bytes, snapshot, to_bytes
 from ds101.explorer.hash_perturbation import perturbed_hashes
-from ds101.labs.isolated_call import make_portable
 
 NO_STATE = b""
 
@@ -61,6 +60,8 @@ def to_builtin(value: Any) -> Any:
 
 def run_function(solution: Solution, run: Run) -> Returned | Raised:
     """Call one of the course's own functions, with the student's parts as its first arguments."""
+    from ds101.labs.isolated_call import make_portable  # A node's sandbox starts faster without this import.
+
     module, _, name = run.function.partition(":")
     function: Any = getattr(importlib.import_module(module), name)
     parts = [solution.parts[part] for part in run.parts]
