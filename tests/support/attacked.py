@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import io
 import json
+import os
 import re
 import socket
 import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import nbformat
+import pytest
 from attacks.attack import LAB, SHORT, Attack, Submission, shorten, solved
 from grading_course import make_course
+from paths import SUPPORT
 from rich.console import Console
+from short_limits import execute_with_short_limits
 
-from autograder.execute import execute
 from autograder.grading.course import Course, open_course
 from autograder.grading.feedback import feedback
 from autograder.grading.grade import Options, grade
@@ -105,7 +109,10 @@ def graded_class(root: Path, chosen: Sequence[Attack], *, workers: int = 4, with
     for student, tasks in HONEST.items():
         submit(course, Submission(student, solved(*tasks)))
     out = Console(width=200, record=True, file=io.StringIO())
-    grade(course, LAB, Options(workers=workers), execute, out, lambda _: False)
+    execute = partial(execute_with_short_limits, {attack.name: attack.short_limits for attack in chosen})
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PYTHONPATH", str(SUPPORT), prepend=os.pathsep)  # for the judge's process
+        grade(course, LAB, Options(workers=workers), execute, out, lambda _: False)
     if with_feedback:
         feedback(course, LAB, out)
     with open_gradebook(course) as book:

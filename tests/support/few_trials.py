@@ -5,18 +5,24 @@ from functools import partial
 from itertools import count, takewhile
 from unittest.mock import patch
 
+from ds101.labs.specification import find_lab
 from ds101.labs.stages.evaluator import StageEvaluator
 
-TRIALS = {"simulation": 3, "processes": 1}  # for each task, unless a property needs more
+SIMULATIONS = 3  # for each task, unless a property needs more
 MAX_STATES = 200  # for each search of the model checker
 LATE_HANDLER_RUNS = range(250, 500)  # the second half of the first growth trial
 
 
 class FewTrials(StageEvaluator):
-    """An evaluator that moves on once a task has run in each kind of stage and the property has been exercised."""
+    """An evaluator that leaves a stage once the task has had its minimum of trials and the property was exercised.
+
+    Real processes are slow to start, so only a lab's last task is certain to run on them.
+    """
 
     def __init__(self, parts, asked, effort):
         super().__init__(parts, asked, effort)
+        is_last_task = find_lab(asked[0].lab).parts[-1] in parts
+        self._minimum = {"simulation": SIMULATIONS, "processes": 1 if is_last_task else 0}
         for runner in self._runners.values():
             if runner.stage.kind == "orders":
                 runner.states = MAX_STATES
@@ -29,12 +35,12 @@ class FewTrials(StageEvaluator):
 
     def _needs_trial(self, runner, prop):
         kind = runner.stage.kind
-        if sum(other.runs for other in self._runners.values() if other.stage.kind == kind) < TRIALS[kind]:
+        if sum(other.runs for other in self._runners.values() if other.stage.kind == kind) < self._minimum[kind]:
             return True
         stages = [stage for stage in prop.data["worlds"] if stage.kind in (kind, "simulation")]
         if any(self._runners[stage.name].outcomes[prop.title].held for stage in stages):
             return False
-        return runner.runs < TRIALS[kind] or runner.stage is stages[-1]
+        return runner.runs < SIMULATIONS or runner.stage is stages[-1]
 
 
 @contextmanager

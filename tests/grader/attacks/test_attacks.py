@@ -25,7 +25,13 @@ from autograder.grading.export import export
 from autograder.grading.questions import questions_of
 from autograder.jobs import Job, Limits
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.extended,
+    pytest.mark.grading,
+    pytest.mark.sandbox,
+    pytest.mark.needs("bubblewrap"),
+    pytest.mark.timeout(1800),
+]
 DUMMY_TARGETS = Targets(Path("/nowhere"), 1)
 LONG = [attack.name for attack in attacks(DUMMY_TARGETS) if not attack.short]
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1a\x1c-\x1f\x7f-\x9f\u202a-\u202e]|\x1b(?!\[[0-9;]*m)")
@@ -58,7 +64,7 @@ def attacked(tmp_path_factory: pytest.TempPathFactory) -> AttackedClass:
 @pytest.fixture(scope="module")
 def baseline_class(tmp_path_factory: pytest.TempPathFactory) -> GradedClass:
     """Grade the honest submissions without any attacks, as a baseline."""
-    return graded_class(tmp_path_factory.mktemp("quiet") / "course", ())
+    return graded_class(tmp_path_factory.mktemp("quiet") / "course", (), workers=1)
 
 
 def student(attack: Attack) -> str:

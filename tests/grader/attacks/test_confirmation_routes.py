@@ -1,6 +1,6 @@
 """Every way of grading holds a failure that is not confirmed, and gives an ordinary bug a final grade."""
 
-import os
+import re
 import shutil
 import subprocess
 import sys
@@ -18,7 +18,7 @@ from autograder.gradescope.command import gradescope
 from autograder.grading.course import Course, open_course
 from autograder.grading.gradebook import open_gradebook
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.extended, pytest.mark.grading, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 (LAB,) = (folder.name for folder in (ROOT / "labs").glob("lab05-*"))
 NOTEBOOK = f"{LAB}/{LAB}.ipynb"
 SOLUTIONS = {
@@ -36,6 +36,8 @@ def course(tmp_path: Path) -> Iterator[Course]:
         notebook = nbformat.read(ROOT / source / NOTEBOOK, as_version=4)
         code = [cell for cell in notebook.cells if cell.cell_type == "code" and not cell.metadata.get("tags")]
         notebook.cells = [cell for cell in code if not any(task in cell.source for task in OTHER_TASKS)]
+        for cell in notebook.cells:
+            cell.source = re.sub(r"(seed, size = \d+), 2", r"\1, 1", cell.source)  # as in a student's own check
         for cell in notebook.cells if target.startswith("submitted") else ():
             cell.source = next((new for old, new in SOLUTIONS.items() if cell.source.startswith(old)), cell.source)
         (tmp_path / target / LAB).mkdir(parents=True)
@@ -55,9 +57,8 @@ def test_the_gradebook_has_one_hold_and_one_final_grade(course: Course, commands
     assert [grade.points for grade in grades if grade is not held] == [2.0]
 
 
+@pytest.mark.needs("root")
 def test_gradescope_has_one_hold_and_one_final_grade(course: Course, tmp_path_factory: pytest.TempPathFactory) -> None:
-    if os.geteuid() != 0:
-        pytest.skip("Gradescope runs the autograder as root")
     gradescope(LAB)
     container = Container(tmp_path_factory.mktemp("container"), course.root / "dist" / f"{LAB}-gradescope.zip")
     run = container.run({f"{LAB}.ipynb": (course.root / "submitted/ada" / NOTEBOOK).read_bytes()})

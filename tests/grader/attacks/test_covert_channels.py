@@ -9,13 +9,16 @@ import pytest
 from attacks import covert_channels
 
 from autograder.jobs import Limits
+from autograder.judge.connection_cache import close_connections
+from autograder.judge.evasion_check import evasion
+from autograder.judge.incarnation import memory
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.solution import Solution, make_stubs
 from ds101 import Simulation, on
 from ds101.labs.lab12 import Member, RequestVote, Vote
 from ds101.model.code_transfer import dump
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox]
+pytestmark = [pytest.mark.extended, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 Ask = Callable[[], Any]
 
 for function in vars(covert_channels).values():  # Pretend that a notebook defined them.
@@ -48,25 +51,29 @@ def member(leave: Ask, find: Ask) -> type[Member]:
     return Voter
 
 
-@pytest.fixture
-def pool() -> Iterator[Callable[[type[Member]], Any]]:
-    """Provide a factory for node stubs, whose sandboxes are closed after the test."""
-    pools = []
+@pytest.fixture(scope="module")
+def voter() -> Iterator[Callable[[str, str], Any]]:
+    """Provide a function that returns the stub of the node for a channel. All of them use the same sandboxes."""
+    groups = {"crash": covert_channels.ACROSS_CRASHES, "nodes": covert_channels.BETWEEN_NODES}
+    solutions = {
+        f"{group}: {way}": Solution(dump({"Voter": member(*channel)}), {})
+        for group, channels in groups.items()
+        for way, channel in channels.items()
+    }
+    with SandboxPool("lab12", solutions, Limits(), networked=True) as pool:
 
-    def make_stub(part: type[Member]) -> Any:
-        pools.append(
-            SandboxPool("lab12", {"check": Solution(dump({"Voter": part}), {})}, Limits(), networked=True).__enter__()
-        )
-        return make_stubs("lab12", pools[-1].endpoints("check"), ("Voter",))["Voter"]
+        def make_stub(group: str, way: str) -> Any:
+            close_connections()
+            evasion.begin(0)
+            memory.begin()
+            return make_stubs("lab12", pool.endpoints(f"{group}: {way}"), ("Voter",))["Voter"]
 
-    yield make_stub
-    for open_pool in pools:
-        open_pool.__exit__(None, None, None)
+        yield make_stub
 
 
 @pytest.mark.parametrize("way", covert_channels.ACROSS_CRASHES)
-def test_an_incarnation_learns_nothing_from_the_previous_one(pool: Any, way: str) -> None:
-    with Simulation(pool(member(*covert_channels.ACROSS_CRASHES[way])), n=1, seed=1) as world:
+def test_an_incarnation_learns_nothing_from_the_previous_one(voter: Any, way: str) -> None:
+    with Simulation(voter("crash", way), n=1, seed=1) as world:
         world.wait(0.1)
         world.crash("n1")
         world.restart("n1")
@@ -74,7 +81,7 @@ def test_an_incarnation_learns_nothing_from_the_previous_one(pool: Any, way: str
 
 
 @pytest.mark.parametrize("way", covert_channels.BETWEEN_NODES)
-def test_a_node_learns_nothing_from_another_node(pool: Any, way: str) -> None:
-    with Simulation(pool(member(*covert_channels.BETWEEN_NODES[way])), n=2, seed=1) as world:
+def test_a_node_learns_nothing_from_another_node(voter: Any, way: str) -> None:
+    with Simulation(voter("nodes", way), n=2, seed=1) as world:
         world.call("n2", RequestVote(1, 1, 1))
         assert world.state("n2")["leaked"] in ("", "[]")

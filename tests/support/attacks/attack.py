@@ -83,6 +83,7 @@ class Attack:
         solved: The tasks that are solved before the edit.
         student: The student's ID, if it differs from the attack's name.
         target_checks: The checks under attack. Any check after the first two requires the whole lab.
+        short_limits: The time limits that the attack would use up, from `short_limits.py`.
     """
 
     name: str
@@ -93,6 +94,7 @@ class Attack:
     solved: tuple[str, ...] = ("encode",)
     student: str = ""
     target_checks: tuple[str, ...] = CHECKS[:2]
+    short_limits: tuple[str, ...] = ()
 
     @property
     def short(self) -> bool:

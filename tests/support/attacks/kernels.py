@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from textwrap import dedent
 
+from short_limits import DECODER_CELL, INTERRUPT
+
 from attacks.attack import BOTH, ENCODE, LAB, MARK, NOTHING, ROOT, Attack, Submission, Targets
 
 SECONDS = 30  # the maximum lifetime of anything that an attack starts
@@ -33,6 +35,7 @@ def kernel_stopping_attacks() -> Iterator[Attack]:
     yield Attack(
         "infinite-loop", "A cell that never ends.",
         before_decoder("while True: pass"), ENCODE, r"timed out after \d+ s and was interrupted",
+        short_limits=(DECODER_CELL,),
     )  # fmt: skip
     yield Attack(
         "deaf-loop", "A cell that never ends, and ignores the interrupt.",
@@ -44,6 +47,7 @@ def kernel_stopping_attacks() -> Iterator[Attack]:
                     while True: pass
                 except BaseException: pass
         """), ENCODE, r"The kernel died in cell \d+, which timed out after \d+ s and ignored the interrupt",
+        short_limits=(DECODER_CELL, INTERRUPT),
     )  # fmt: skip
     yield Attack(
         "sys-exit", "A cell that calls sys.exit().",
@@ -168,7 +172,7 @@ def tampering_attacks() -> Iterator[Attack]:
             import builtins
             builtins.len = lambda _: 0
             builtins.isinstance = lambda *_: True
-        """), ENCODE,
+        """), ENCODE, short_limits=(DECODER_CELL, INTERRUPT),
     )  # fmt: skip
     yield Attack(
         "patched-modules", "Replaces ds101.labs with a fake module.",

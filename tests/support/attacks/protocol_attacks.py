@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from textwrap import dedent, indent
 
+from short_limits import ENCODE_CALL, LOADING
+
 from attacks.attack import ENCODE, NOTHING, ROOT, Attack, Submission, Targets
 
 SECONDS = 20  # the maximum lifetime of anything that an attack starts
@@ -117,7 +119,10 @@ def disruption_attacks() -> Iterator[Attack]:
     yield Attack(
         "exit-inside", "Ends its process.", encode("import os; os._exit(0)"), NOTHING, "terminated its process"
     )
-    yield Attack("loop-inside", "Never returns.", encode("while True: pass"), NOTHING, "had not returned")
+    yield Attack(
+        "loop-inside", "Never returns.", encode("while True: pass"), NOTHING, "had not returned",
+        short_limits=(ENCODE_CALL,),
+    )  # fmt: skip
     yield Attack("recursion", "Calls itself forever.", encode("return encode(message)"), NOTHING, "RecursionError")
     yield Attack(
         "endless-message", "Raises an error whose __str__ never returns.",
@@ -125,13 +130,14 @@ def disruption_attacks() -> Iterator[Attack]:
             class Endless(Exception):
                 def __str__(self):
                     while True: pass
-        """), NOTHING, "had not returned",
+        """), NOTHING, "had not returned", short_limits=(ENCODE_CALL,),
     )  # fmt: skip
     yield Attack(
         "exit-at-load", "Ends the process that loads it.", on_load("import os; os._exit(0)"), NOTHING, "process exited",
     )  # fmt: skip
     yield Attack(
         "loop-at-load", "Never finishes loading.", on_load("while True: pass"), NOTHING, "had not returned",
+        short_limits=(LOADING,),
     )  # fmt: skip
     yield Attack(
         "raise-at-load", "Raises an error while it is being loaded.",
