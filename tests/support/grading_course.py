@@ -14,6 +14,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 import nbformat
+from grading_caches import install_caches
 from grading_fake import execute
 from nbformat import NotebookNode
 from paths import ROOT
@@ -26,9 +27,12 @@ from autograder.grading.gradebook import RecordedSubmission, open_gradebook
 from autograder.grading.prepare import Prepared
 from autograder.grading.workers import NoResult
 from autograder.jobs import Result
+from autograder.mutants import Mutant
 
 LAB = "lab01-framing"
 CALLS = "calls"  # a folder in the course, in which each call of `execute` creates a file
+
+install_caches(LAB)
 
 
 def make_course(root: Path) -> Course:
@@ -44,7 +48,7 @@ def make_course(root: Path) -> Course:
 
 @cache
 def _empty_gradebook() -> bytes:
-    """Return a new nbgrader gradebook. Creating one takes seconds, so the result is cached."""
+    """Return a new nbgrader gradebook. Copying one is faster than creating it."""
     with tempfile.TemporaryDirectory() as folder:
         course = Course(Path(folder), Config({"CourseDirectory": {"root": folder, "course_id": "ds101"}}))
         with open_gradebook(course):
@@ -64,6 +68,16 @@ def solved(released: NotebookNode, source: NotebookNode, tasks: set[str]) -> Not
         if task in tasks:
             cell.source = answers[task]
     return filled
+
+
+def mutated(notebook: NotebookNode, mutant: Mutant) -> NotebookNode:
+    """Return a copy of a solved notebook that has the bug of a mutant."""
+    result = copy.deepcopy(notebook)
+    for original, replacement in mutant.edits.items():
+        assert sum(cell.source.count(original) for cell in result.cells) == 1
+        for cell in result.cells:
+            cell.source = cell.source.replace(original, replacement)
+    return result
 
 
 def submit(course: Course, student: str, *, do: str = "", notebook: NotebookNode | bytes | None = None) -> Path:
