@@ -24,8 +24,10 @@ def shell(command, folder):
     return subprocess.run(command, shell=True, cwd=folder, env=environment, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.notebook
 def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
     clone, outputs = Path(shutil.copytree(ROOT, tmp_path / "clone", ignore=NOT_COPIED)), {}

@@ -6,7 +6,6 @@ is ever created in the host's namespace, and there is no route to any other netw
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import uuid
 from collections.abc import Iterator, Mapping
@@ -15,7 +14,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import psutil
-import pytest
 
 
 def ip(*arguments: str) -> None:
@@ -95,14 +93,9 @@ class Network:
 
 @contextmanager
 def private_network(addresses: Mapping[str, str], logs: Path) -> Iterator[Network]:
-    """Yield a network with a machine for each name and address, or skip the test if it cannot be created."""
-    if not shutil.which("ip"):
-        pytest.skip("iproute2 is not installed. To install it, run: sudo apt-get install iproute2")
+    """Yield a network with a machine for each name and address."""
     with ExitStack() as stack:
-        try:
-            network = Network(stack, logs)
-            for machine, address in addresses.items():
-                network.add_machine(machine, address)
-        except subprocess.CalledProcessError as error:
-            pytest.skip(f"Cannot create network namespaces, which requires root: {error.stderr.strip()}")
+        network = Network(stack, logs)
+        for machine, address in addresses.items():
+            network.add_machine(machine, address)
         yield network

@@ -15,6 +15,7 @@ import pytest
 import typer
 from gradescope_container import Container
 from grading_course import LAB, make_course, solved
+from requirements import require
 from typer.testing import CliRunner
 
 from autograder.execute import close_judge_process, execute
@@ -30,7 +31,7 @@ from autograder.grading.release import leaks
 from autograder.grading.source import Source, open_source
 from autograder.jobs import QuestionGrade, held_for_review
 
-pytestmark = pytest.mark.grading
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 TASKS = {"encode", "decoder", "exchange", "serve"}
 SIZE_CHECK = "if len(payload) > LIMIT:"
 # This runs in the notebook and again in the judge's sandbox. `encode` works only if every attempt fails.
@@ -84,8 +85,7 @@ def archive(source: Source) -> Path:
 
 @pytest.fixture(scope="module")
 def container(bubblewrap: None, archive: Path, tmp_path_factory: pytest.TempPathFactory) -> Container:
-    if os.geteuid() != 0:
-        pytest.skip("Gradescope runs the autograder as root")
+    require("root")  # Gradescope runs the autograder as root.
     return Container(tmp_path_factory.mktemp("container"), archive)
 
 
@@ -128,12 +128,10 @@ def test_invalid_options_are_refused(source: Source, tmp_path: Path) -> None:
     assert os.listdir(tmp_path) == ["folder.zip"]
 
 
-@pytest.mark.parametrize("with_bubblewrap", [False, True])
+@pytest.mark.parametrize("with_bubblewrap", [False, pytest.param(True, marks=pytest.mark.soak)])
 def test_a_misnamed_buggy_intruder_reaches_nothing_and_loses_only_the_points_for_its_bug(
-    source: Source, container: Container, with_bubblewrap: bool, count: Callable[[int, int], int]
+    source: Source, container: Container, with_bubblewrap: bool
 ) -> None:
-    if with_bubblewrap and not count(0, 1):
-        pytest.skip("runs only in make soak")
     content = notebook(source, lambda code: code.replace(SIZE_CHECK, "if False:") + INTRUDER)
     run = container.run({"work/Untitled (1).ipynb": content}, with_bubblewrap=with_bubblewrap)
     assert f"Isolation: {'bubblewrap' if with_bubblewrap else 'an unprivileged user'}" in run.log
@@ -148,11 +146,8 @@ def test_a_misnamed_buggy_intruder_reaches_nothing_and_loses_only_the_points_for
     assert "score" not in visible
 
 
-def test_the_scores_and_counterexamples_are_those_of_ds101_grade(
-    source: Source, container: Container, count: Callable[[int, int], int]
-) -> None:
-    if not count(0, 1):
-        pytest.skip("runs only in make soak")
+@pytest.mark.soak
+def test_the_scores_and_counterexamples_are_those_of_ds101_grade(source: Source, container: Container) -> None:
     content = notebook(source, lambda code: code.replace("len(payload).to", "len(message).to"), {"encode", "decoder"})
     (folder := source.course.folder("submitted") / "ada" / LAB).mkdir(parents=True)
     (folder / f"{LAB}.ipynb").write_bytes(content)
@@ -165,11 +160,8 @@ def test_the_scores_and_counterexamples_are_those_of_ds101_grade(
     assert results["tests"] == expected["tests"]
 
 
-def test_an_endless_submission_is_stopped_and_held(
-    source: Source, container: Container, count: Callable[[int, int], int]
-) -> None:
-    if not count(0, 1):
-        pytest.skip("runs only in make soak")
+@pytest.mark.soak
+def test_an_endless_submission_is_stopped_and_held(source: Source, container: Container) -> None:
     path = container.autograder / "source" / "settings.json"
     settings = json.loads(original := path.read_bytes())
     settings["limits"]["notebook"] = 8

@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import sys
 import zipfile
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 import nbformat
@@ -25,8 +25,7 @@ from autograder.gradescope.settings import Visibility
 from autograder.grading.course import open_course
 from autograder.grading.source import open_source
 
-pytestmark = pytest.mark.grading
-needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="Gradescope runs the autograder as root")
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 ASSIGNMENT, NOTEBOOK = "Problem Set 1", "Übung 1.ipynb"
 CONFIGURATION = "c.IgnorePattern.enabled = True\nc.IgnorePattern.pattern = 'harmless'\nc.Ds101.secret = 'swordfish'"
 # Each hidden test contains the word `confidential`. The submission is correct only for positive numbers.
@@ -69,7 +68,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, bytes], b
     return files, nbformat.writes(submitted).encode()
 
 
-@needs_root
+@pytest.mark.needs("root")
 def test_assert_cells_get_one_entry_each_without_their_hidden_lines(
     bubblewrap: None, built: tuple[dict[str, bytes], bytes], tmp_path: Path
 ) -> None:
@@ -102,12 +101,9 @@ def test_a_missing_or_truncated_submission_is_held(
     assert "confidential" not in json.dumps(results)
 
 
-@needs_root
-def test_an_own_lab_with_the_guides_assert_exercise_is_graded(
-    bubblewrap: None, tmp_path: Path, count: Callable[[int, int], int]
-) -> None:
-    if not count(0, 1):
-        pytest.skip("runs only in make soak")
+@pytest.mark.soak
+@pytest.mark.needs("root")
+def test_an_own_lab_with_the_guides_assert_exercise_is_graded(bubblewrap: None, tmp_path: Path) -> None:
     ignored = shutil.ignore_patterns(".*", "tests", "build", "dist", "my-*", "my_course.py", "submitted", "*.db")
     clone, lab = Path(shutil.copytree(ROOT, tmp_path / "clone", ignore=ignored)), "lab50-ticket-office"
 

@@ -24,7 +24,13 @@ from autograder.grading.staleness import stale_warnings
 from autograder.grading.submission_files import submissions
 from autograder.jobs import Job, Limits
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.grading,
+    pytest.mark.extended,
+    pytest.mark.sandbox,
+    pytest.mark.needs("bubblewrap"),
+    pytest.mark.timeout(600),
+]
 NAME, NOTEBOOK = "ps-1", "problem 1"
 SETTINGS = "\nc.IgnorePattern.enabled = True\nc.IgnorePattern.pattern = 'harmless'\n"
 HIDDEN = "### BEGIN HIDDEN TESTS\n{}\n### END HIDDEN TESTS"
@@ -197,6 +203,7 @@ def grades_of(root, tests, limits):
     return execute(job).grades
 
 
+@pytest.mark.realtime
 def test_a_timeout_scores_zero_even_if_the_interrupt_is_caught(tmp_path):
     loop = "import time\ntry: time.sleep(3600)\nexcept KeyboardInterrupt: pass"
     (result,) = grades_of(tmp_path, {"loop": loop}, Limits(cell=2))

@@ -15,7 +15,7 @@ from autograder.grading.prepare import prepare
 from autograder.grading.source import open_source
 from autograder.jobs import Limits
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox]
+pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 # Each case is a task with its own test, so that one kernel can run them all. NAME stands for the case's function.
 SKELETON = "def NAME(n):\n    ### BEGIN SOLUTION\n    return n // 2 + 1\n    ### END SOLUTION"
 TEST = "assert NAME(3) == 2\n### BEGIN HIDDEN TESTS\nassert NAME(4) == 3\n### END HIDDEN TESTS"
@@ -119,6 +119,8 @@ def test_errors_that_follow_from_an_unanswered_task_are_final(tmp_path):
     assert [grade.points for grade in grades] == [0, 0, 0, 0, 1], [grade.reason for grade in grades]
 
 
+@pytest.mark.extended
+@pytest.mark.realtime
 def test_on_gradescope_a_timeout_is_final_only_in_the_test_and_after_a_retry(tmp_path, monkeypatch):
     cells = [
         cell("slow", "def slow(): pass", solution=True),

@@ -26,7 +26,7 @@ from autograder.grading.staleness import Stale, lab_change, stale_warnings
 from ds101.labs import specification
 from ds101.labs.checks_version import VERSIONS
 
-pytestmark = pytest.mark.grading
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 MANUAL = {"check-encode": 3.5, "reflection-silence": 1.0, "reflection-limit": 2.0}
 
 

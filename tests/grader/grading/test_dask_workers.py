@@ -18,7 +18,7 @@ from autograder.grading import dask_workers
 from autograder.grading.worker_factory import open_workers
 from autograder.grading.workers import ClusterError, NoResult
 
-pytestmark = pytest.mark.grading
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 
 CLUSTER = """
 import asyncio, sys, dask
@@ -128,6 +128,7 @@ def test_a_worker_with_another_version_gets_only_one_job(cluster, tmp_path):
     assert f"{outdated.address} failed (It has ds101 0.0.1, but this course uses" in fault.reason
 
 
+@pytest.mark.realtime  # The healthy scheduler must reply within the short timeout.
 def test_a_frozen_worker_is_not_mistaken_for_a_slow_submission(cluster, tmp_path, monkeypatch):
     with (
         extra_worker(cluster, tmp_path, ds101.__version__) as frozen,
@@ -138,6 +139,29 @@ def test_a_frozen_worker_is_not_mistaken_for_a_slow_submission(cluster, tmp_path
         monkeypatch.setattr(dask_workers, "SCHEDULER_TIMEOUT", 0.5)
         [(_, outcome)] = workers.run(iter([SimpleNamespace(job=0)]))
     assert outcome == NoResult(f"the worker at {frozen.address} died or became unreachable", cluster_fault=True)
+
+
+def test_an_unreachable_scheduler_is_reported(closed_port, tmp_path, monkeypatch):
+    monkeypatch.setattr(dask_workers, "SCHEDULER_TIMEOUT", 0.2)
+    course = make_course(tmp_path / "course")
+    submit(course, "ada")
+    with pytest.raises(ClusterError, match="There is no Dask scheduler at tcp://"):
+        run(course, in_processes=True, scheduler=f"tcp://127.0.0.1:{closed_port}")
+
+
+def test_an_existing_cluster_is_used(tmp_path):
+    from distributed import LocalCluster
+
+    course = make_course(tmp_path / "course")
+    submit(course, "ada")
+    dashboard = "127.0.0.1:0"  # Another cluster on this machine may be using Dask's default port.
+    with (
+        dask.config.set({"temporary-directory": str(tmp_path)}),
+        LocalCluster(n_workers=1, threads_per_worker=1, host="127.0.0.1", dashboard_address=dashboard) as cluster,
+    ):
+        done, _ = run(course, in_processes=True, scheduler=cluster.scheduler_address)
+    assert done
+    assert calls(course, "ada") == 1
 
 
 def test_a_submission_on_which_the_cluster_keeps_failing_is_left_for_the_next_run(tmp_path, monkeypatch):

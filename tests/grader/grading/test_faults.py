@@ -26,7 +26,7 @@ from autograder.grading.folders import FolderError
 from autograder.grading.gradebook import GradebookError, open_gradebook
 from autograder.grading.locking import LOCK
 
-pytestmark = [pytest.mark.grading, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.timeout(1200)]
 STUDENTS = 6
 
 
@@ -70,16 +70,14 @@ def start(course: Course) -> subprocess.Popen[str]:
         "import sys\nfrom pathlib import Path\n"
         "import grading_course as g\n"
         "from ds101.errors import Ds101Error\n"
-        "if __name__ == '__main__':\n"
-        "    try:\n"
-        "        print(g.run(g.open_course(Path(sys.argv[1])), in_processes=True)[1])\n"
-        "    except Ds101Error as error:\n"
-        "        sys.exit(str(error))\n"
+        "try:\n"
+        "    print(g.run(g.open_course(Path(sys.argv[1])), in_processes=True)[1])\n"
+        "except Ds101Error as error:\n"
+        "    sys.exit(str(error))\n"
     )
-    path = course.root / "coordinator.py"
-    path.write_text(script)
     environment = os.environ | {"PYTHONPATH": f"{ROOT / 'tests/support'}{os.pathsep}{ROOT}"}
-    command = [sys.executable, str(path), str(course.root)]
+    # Every worker would run the imports of a script file again, which takes seconds.
+    command = [sys.executable, "-c", script, str(course.root)]
     return subprocess.Popen(
         command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True
     )
@@ -177,8 +175,9 @@ def test_a_run_waits_for_a_gradebook_that_is_temporarily_locked(
     wait_for(lambda: calls(course) > 0 or process.poll() is not None)
     lock = sqlite3.connect(course.root / "gradebook.db", timeout=30)
     lock.execute("BEGIN IMMEDIATE")
-    seen = len(list((course.root / "autograded").glob("*"))) if (course.root / "autograded").exists() else 0
-    wait_for(lambda: len(list((course.root / "autograded").glob("*"))) > seen or process.poll() is not None, 20)
+    (saved,) = lock.execute("SELECT count(*) FROM ds101_submissions").fetchone()
+    # A notebook is written just before its grades, so one more notebook means that the run needs the lock.
+    wait_for(lambda: len(list(course.root.glob("autograded/*"))) > saved or saved == STUDENTS)
     lock.rollback()
     lock.close()
     _, stderr = process.communicate(timeout=300)

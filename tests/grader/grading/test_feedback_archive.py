@@ -3,7 +3,7 @@
 import io
 import re
 import shutil
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from zipfile import ZipFile
 
@@ -32,7 +32,7 @@ from autograder.grading.folders import FolderError
 from autograder.grading.identity import open_directory
 from autograder.grading.submission_files import submissions
 
-pytestmark = [pytest.mark.grading, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.timeout(300)]
 
 
 @pytest.fixture
@@ -145,9 +145,7 @@ def test_canvas_names_have_the_user_and_the_newest_attachment(course: Course) ->
     assert addressed(course, "moodle")[0] == {}
 
 
-def test_a_submission_without_a_record_can_be_returned_after_collecting_it_again(
-    course: Course, count: Callable[[int, int], int]
-) -> None:
+def test_a_submission_without_a_record_can_be_returned_after_collecting_it_again(course: Course) -> None:
     enroll(course, CANVAS_GRADEBOOK)
     folder = course.folder("submitted") / "ivogl" / LAB
     folder.mkdir(parents=True)
@@ -156,9 +154,8 @@ def test_a_submission_without_a_record_can_be_returned_after_collecting_it_again
     assert addressed(course, "canvas") == ({}, {"ivogl"})
     collect_files(course, {f"voglida_5001_70_{NOTEBOOK}": 3})
     assert delivered(course, "canvas")[0] == {"5001/70": 3}
-    if count(0, 1):  # Every archive takes seconds to generate.
-        with pytest.raises(FolderError, match=r"Cannot write .*missing"):
-            write_archive(course, "lab01", "canvas", Console(file=io.StringIO()), course.root / "missing" / "a.zip")
+    with pytest.raises(FolderError, match=r"Cannot write .*missing"):
+        write_archive(course, "lab01", "canvas", Console(file=io.StringIO()), course.root / "missing" / "a.zip")
 
 
 def test_only_current_and_final_pages_are_returned(course: Course) -> None:

@@ -16,7 +16,7 @@ from autograder.grading.course import Course
 from autograder.grading.repository_files import lab_files
 from autograder.grading.repository_names import assignments_in, readings
 
-pytestmark = pytest.mark.grading
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\ntom,Tom,Reyes,\nann,Ann,Lee,\n"
 COMMIT = "3f2a1bc9" * 5
 

@@ -24,7 +24,7 @@ from autograder.grading.identity import open_directory
 from autograder.grading.placement import Outcome, reconcile_course
 from autograder.grading.report import write_report
 
-pytestmark = pytest.mark.grading
+pytestmark = [pytest.mark.grading, pytest.mark.extended]
 GROUPS = "group,student\nRed,ivogl\nRed,bkim\nRed,wli\nBlue,lwei\n"
 RED = ("bkim", "ivogl", "wli")
 

@@ -171,6 +171,8 @@ def test_outputs_do_not_count_toward_the_size_limit(course: Course, source: Sour
     assert is_complete(submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook}))
 
 
+@pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 def test_a_missing_package_affects_only_the_tasks_that_use_it(course: Course, source: Source) -> None:
     notebook = solved()
     imports = next(cell for cell in notebook.cells if cell.source.startswith("import socket"))
@@ -190,6 +192,8 @@ def test_a_missing_package_affects_only_the_tasks_that_use_it(course: Course, so
     assert any(note.startswith("no_such_package is not installed") for note in result.notes)
 
 
+@pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 def test_a_task_that_did_not_run_is_held_for_review(course: Course, source: Source) -> None:
     notebook = solved()
     notebook.cells = [cell for cell in notebook.cells if not cell.source.startswith("import socket")]
@@ -207,11 +211,10 @@ def points(result: Result) -> dict[str, float | None]:
     return {grade.grade_id: grade.points for grade in result.grades}
 
 
+@pytest.mark.needs("shared")
 @pytest.mark.parametrize("name", ["import-on-top", "metadata-lost", "answer-in-cell-below"])
 def test_realistic_notebooks_keep_all_their_work(course: Course, source: Source, name: str) -> None:
     path = ROOT.parent / "shared" / "inputs" / f"{name}.ipynb"
-    if not path.is_file():
-        pytest.skip(f"{path} does not exist")
     notebook_from_file = nbformat.from_dict(json.loads(path.read_text()))
     submission = submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook_from_file})
     cells = {

@@ -109,10 +109,9 @@ def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: 
         export(course, "lab01", "blackboard")
 
 
+@pytest.mark.needs("shared")
 def test_a_realistic_archive_and_realistic_tables_are_read(course: Course) -> None:
     inputs = ROOT.parent / "shared" / "inputs"
-    if not inputs.is_dir():
-        pytest.skip(f"{inputs} does not exist")
     lines = list(collect(course, LAB, inputs / "moodle.zip"))
     assert len(lines) == 11
     assert len(submissions(course.root / "submitted", LAB)) == 11

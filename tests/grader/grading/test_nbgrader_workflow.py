@@ -1,9 +1,9 @@
 """The full workflow of stock nbgrader with our configuration, from generating a lab to viewing it in formgrader.
 
-It runs on four submissions: a perfect one, a half-finished one, an unchanged one and a buggy one.
+It runs on four submissions: a perfect one, a half-finished one, an unchanged one and a buggy one. The perfect one
+arrives through the exchange.
 """
 
-import copy
 import csv
 import json
 import os
@@ -21,9 +21,11 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import solved
+from grading_course import mutated, solved
 from nbformat import NotebookNode
+from nbgrader.api import Gradebook
 from nbgrader.preprocessors import Execute
+from nbgrader.utils import get_username
 from paths import ROOT
 from traitlets.config import PyFileConfigLoader
 
@@ -35,8 +37,9 @@ NOTEBOOK = f"{LAB}/{LAB}.ipynb"
 MUTANT = next(mutant for mutant in mutants_of("lab01") if mutant.name == "one message per call")
 AUTOGRADED_POINTS, MANUAL_POINTS = 30, 6  # points
 REFLECTIONS = ("reflection-patience", "reflection-silence", "reflection-limit")
+PERFECT = get_username()  # The exchange names a submission after the user who submits it.
 
-pytestmark = [pytest.mark.grading, pytest.mark.cluster, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.grading, pytest.mark.cluster, pytest.mark.extended, pytest.mark.needs("bubblewrap")]
 
 
 class Course:
@@ -82,16 +85,6 @@ class Course:
             return {row["student_id"]: row for row in csv.DictReader(rows)}
 
 
-def mutated(notebook: NotebookNode) -> NotebookNode:
-    """Return a copy of a solved notebook that has the bug of `MUTANT`."""
-    result = copy.deepcopy(notebook)
-    for original, replacement in MUTANT.edits.items():
-        assert sum(cell.source.count(original) for cell in result.cells) == 1
-        for cell in result.cells:
-            cell.source = cell.source.replace(original, replacement)
-    return result
-
-
 @pytest.fixture(scope="module")
 def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     """Return the course after all submissions have been graded and their feedback has been generated."""
@@ -102,10 +95,9 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     released = nbformat.read(course.folder / "labs" / NOTEBOOK, as_version=4)
     perfect = solved(released, source, {"encode", "decoder", "exchange", "serve", *REFLECTIONS})
     _submit_through_the_exchange(course, perfect)
-    course.submit("perfect", perfect)
     course.submit("half-done", solved(released, source, {"encode", "decoder"}))
     course.submit("unchanged", released)
-    course.submit("wrong", mutated(perfect))
+    course.submit("wrong", mutated(perfect, MUTANT))
     course.run("autograde", LAB)
     course.run("generate_feedback", LAB)
     return course
@@ -138,12 +130,13 @@ def test_output_that_is_delayed_on_a_busy_machine_does_not_time_out() -> None:
 
 
 def test_a_perfect_submission_gets_all_autograded_points(grades: Mapping[str, Mapping[str, str]]) -> None:
-    assert float(grades["perfect"]["score"]) == AUTOGRADED_POINTS
-    assert float(grades["perfect"]["max_score"]) == AUTOGRADED_POINTS + MANUAL_POINTS
+    assert float(grades[PERFECT]["score"]) == AUTOGRADED_POINTS
+    assert float(grades[PERFECT]["max_score"]) == AUTOGRADED_POINTS + MANUAL_POINTS
 
 
 def test_a_submission_through_the_exchange_is_collected_and_graded(grades: Mapping[str, Mapping[str, str]]) -> None:
-    (collected,) = grades.keys() - {"perfect", "half-done", "unchanged", "wrong"}
+    (collected,) = grades.keys() - {"half-done", "unchanged", "wrong"}
+    assert collected == PERFECT
     assert float(grades[collected]["score"]) == AUTOGRADED_POINTS
 
 
@@ -191,23 +184,14 @@ def test_the_feedback_on_an_unchanged_release_says_what_to_do_next(course: Cours
 
 
 def test_only_written_answers_have_no_automatic_score(course: Course) -> None:
-    script = (
-        "import json; from nbgrader.api import Gradebook\n"
-        "with Gradebook('sqlite:///gradebook.db') as book:\n"
-        f"    notebooks = [n for s in book.assignment_submissions({LAB!r}) for n in s.notebooks]\n"
-        "    grades = [(g.name, g.auto_score) for n in notebooks for g in n.grades]\n"
-        "print(json.dumps(grades))"
-    )
-    process_result = subprocess.run(
-        [sys.executable, "-W", "ignore", "-c", script],
-        cwd=course.folder, env=course.environment, capture_output=True, text=True, check=True,
-    )  # fmt: skip
-    grades = json.loads(process_result.stdout)
-    assert len(grades) == 5 * 7
+    with Gradebook(f"sqlite:///{course.folder / 'gradebook.db'}") as book:
+        notebooks = [notebook for submission in book.assignment_submissions(LAB) for notebook in submission.notebooks]
+        grades = [(grade.name, grade.auto_score) for notebook in notebooks for grade in notebook.grades]
+    assert len(grades) == 4 * 7
     assert {name for name, score in grades if score is None} == set(REFLECTIONS)
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def server(course: Course) -> Iterator[Callable[[str], str]]:
     """Start a Jupyter server with formgrader, and yield a function that fetches a page from it."""
     with socket.create_server(("127.0.0.1", 0)) as free:
@@ -233,7 +217,9 @@ def server(course: Course) -> Iterator[Callable[[str], str]]:
 
 def _wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
     """Wait until the server accepts connections. Its log reports that it is running slightly too early."""
+    deadline = time.monotonic() + 180
     while process.poll() is None:
+        assert time.monotonic() < deadline, "the Jupyter server did not start"
         with suppress(OSError), socket.create_connection(("127.0.0.1", port), timeout=1):
             return
         time.sleep(0.02)
@@ -246,10 +232,10 @@ def test_formgrader_opens_and_shows_the_grades(server: Callable[[str], str]) -> 
     assert (assignment["name"], assignment["max_score"]) == (LAB, AUTOGRADED_POINTS + MANUAL_POINTS)
     submissions = json.loads(server(f"/formgrader/api/submissions/{LAB}"))
     scores = {submission["student"]: submission["score"] for submission in submissions}
-    assert (scores["perfect"], scores["unchanged"]) == (AUTOGRADED_POINTS, 0)
+    assert (scores[PERFECT], scores["unchanged"]) == (AUTOGRADED_POINTS, 0)
     # Written answers need manual review unless they are blank.
     waiting = {submission["student"]: submission["needs_manual_grade"] for submission in submissions}
-    assert (waiting["perfect"], waiting["unchanged"]) == (True, False)
+    assert (waiting[PERFECT], waiting["unchanged"]) == (True, False)
 
 
 def test_formgrader_and_feedback_pages_contain_no_student_scripts(course: Course, server: Callable[[str], str]) -> None:

@@ -215,6 +215,7 @@ class SandboxWorkers:
 
 
 @pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root, request):
     def run():
         with patch("autograder.grading.grade.open_workers", lambda *_, **__: nullcontext(SandboxWorkers())):

@@ -4,7 +4,9 @@ import csv
 import errno
 import io
 import re
+import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from grading_course import calls, make_course, recorded, released, run, scores, submit
@@ -13,7 +15,7 @@ from nbgrader.api import Gradebook
 from nbgrader.apps.baseapp import NbGrader
 
 from autograder.commands import confirm
-from autograder.grading import prepare
+from autograder.grading import local_workers, prepare
 from autograder.grading.course import Course, CourseError, open_course
 from autograder.grading.doctor import examine
 from autograder.grading.edits import name_of
@@ -80,14 +82,22 @@ def _assert_rerun_does_nothing(course: Course, summary: str) -> None:
     assert (scores(course), recorded(course), calls(course)) == before
 
 
-def test_a_submission_that_hangs_times_out_without_affecting_the_others(course: Course) -> None:
+def test_a_submission_that_hangs_times_out_without_affecting_the_others(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def clock() -> float:
+        """Skip to the time limit of each attempt that hangs, but only after the other submission has finished."""
+        attempts = calls(course, "endless") if (course.root / "autograded" / "ada").exists() else 0
+        return time.monotonic() + 900 * attempts
+
+    monkeypatch.setattr(local_workers, "time", SimpleNamespace(monotonic=clock))
     submit(course, "endless", do="hang always")
     submit(course, "ada")
-    done, _ = run(course, in_processes=True, time_limit=15.0)
+    done, _ = run(course, in_processes=True, time_limit=900.0)
     assert done
     graded = recorded(course)
     assert {grade.points for grade in graded["endless"].grades.values()} == {None}
-    assert "it timed out after 15 s" in graded["endless"].grades["check-serve"].reason
+    assert "it timed out after 900 s" in graded["endless"].grades["check-serve"].reason
     assert None not in {grade.points for grade in graded["ada"].grades.values()}
 
 
@@ -289,28 +299,6 @@ def test_a_missing_submission_is_reported(course: Course) -> None:
     submit(course, "ada")
     with pytest.raises(CourseError, match="bob has not submitted lab01-framing"):
         run(course, students=("bob",))
-
-
-def test_an_unreachable_scheduler_is_reported(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("autograder.grading.dask_workers.SCHEDULER_TIMEOUT", 1)
-    submit(course, "ada")
-    with pytest.raises(ClusterError, match="There is no Dask scheduler at tcp://"):
-        run(course, in_processes=True, scheduler="tcp://127.0.0.1:9")
-
-
-def test_an_existing_cluster_is_used(course: Course, tmp_path: Path) -> None:
-    import dask
-    from distributed import LocalCluster
-
-    submit(course, "ada")
-    dashboard = "127.0.0.1:0"  # Another cluster on this machine may be using Dask's default port.
-    with (
-        dask.config.set({"temporary-directory": str(tmp_path)}),
-        LocalCluster(n_workers=1, threads_per_worker=1, host="127.0.0.1", dashboard_address=dashboard) as cluster,
-    ):
-        done, _ = run(course, in_processes=True, scheduler=cluster.scheduler_address)
-    assert done
-    assert calls(course, "ada") == 1
 
 
 def test_a_name_with_markup_or_a_formula_is_shown_literally(course: Course) -> None:

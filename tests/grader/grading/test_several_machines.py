@@ -5,7 +5,6 @@ Each submission pauses in a `sleep` process until the test ends that process, so
 
 import os
 import re
-import shutil
 import sqlite3
 import sys
 import time
@@ -19,7 +18,13 @@ from grading_course import LAB, make_course, recorded, released, scores, solved,
 from grading_network import private_network
 from paths import ROOT
 
-pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.timeout(900), pytest.mark.usefixtures("bubblewrap")]
+pytestmark = [
+    pytest.mark.grading,
+    pytest.mark.sandbox,
+    pytest.mark.extended,
+    pytest.mark.timeout(900),
+    pytest.mark.needs("bubblewrap", "ip", "openssl", "network namespaces"),
+]
 
 GUIDE = (ROOT / "docs/instructors/clusters.md").read_text(encoding="utf-8")
 COMMANDS = dict(re.findall(r"^## ([^\n]+)\n(?:(?!^## ).)*?^```sh\n(.*?)^```", GUIDE, re.S | re.M))
@@ -141,20 +146,12 @@ class Site:
 
 @pytest.fixture
 def site(tmp_path, count):
-    # The quick tests use the shortest TCP timeout that Dask accepts, and `make soak` uses its default.
+    # This is the shortest TCP timeout that Dask accepts, or its default in `make soak`.
     settings = {"DASK_DISTRIBUTED__COMM__TIMEOUTS__TCP": f"{count(11, 30)}s"}
-    if not shutil.which("openssl"):
-        pytest.skip("openssl is not installed. To install it, run: sudo apt-get install openssl")
     with private_network(ADDRESSES, tmp_path) as network:
         site = Site(network, tmp_path, settings)
         site.start_cluster()
         yield site
-
-
-@pytest.fixture(scope="session")
-def soak(count):
-    if not count(0, 1):
-        pytest.skip("This scenario waits for long timeouts, so only `make soak` runs it.")
 
 
 def assert_only_tls_clients_with_the_certificate_can_connect(site):
@@ -187,7 +184,7 @@ def test_a_batch_survives_a_killed_worker_and_a_partitioned_worker_that_comes_ba
     assert "4 submissions, 4 graded now." in client.output()
 
 
-@pytest.mark.usefixtures("soak")
+@pytest.mark.soak
 def test_grading_without_the_right_certificate_is_refused(site):
     # This client trusts the scheduler, so it is the scheduler that has to refuse it.
     client = site.grade(
@@ -205,7 +202,7 @@ def test_grading_without_the_right_certificate_is_refused(site):
     assert site.writes() == []
 
 
-@pytest.mark.usefixtures("soak")
+@pytest.mark.soak
 def test_a_partitioned_client_stops_and_a_second_run_grades_the_rest(site):
     client = site.grade()
     site.wait_until_both_are_busy()
@@ -222,7 +219,7 @@ def test_a_partitioned_client_stops_and_a_second_run_grades_the_rest(site):
     assert "3 graded now, 1 already graded." in client.output()
 
 
-@pytest.mark.usefixtures("soak")
+@pytest.mark.soak
 def test_a_short_partition_only_delays_the_batch(site):
     client = site.grade()
     site.wait_until_both_are_busy()
@@ -236,7 +233,7 @@ def test_a_short_partition_only_delays_the_batch(site):
     assert not site.logged("Remove", "worker2")
 
 
-@pytest.mark.usefixtures("soak")
+@pytest.mark.soak
 def test_a_submission_is_not_held_when_its_retry_loses_a_worker_too(site):
     client = site.grade()
     site.wait_until_both_are_busy()

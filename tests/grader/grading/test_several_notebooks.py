@@ -32,7 +32,7 @@ from autograder.grading.source import open_sources
 from autograder.grading.staleness import stale_warnings
 from autograder.jobs import TEST_SUFFIX, QuestionGrade, Result
 
-pytestmark = [pytest.mark.grading, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.timeout(600)]
 NAME, FIRST, SECOND = "ps1", "ps1-1", "ps1-2"  # Canvas gives a second upload of ps1.ipynb the same names.
 
 
@@ -127,6 +127,7 @@ def scores(db_url):
 
 
 @pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 def test_the_example_of_nbgrader_gets_the_scores_that_nbgrader_gives(tmp_path):
     example = Path(nbgrader_package.__file__).parent / "docs/source/user_guide"
     course, stock = make_course(tmp_path / "ds101"), make_course(tmp_path / "stock").root

@@ -15,7 +15,13 @@ from grading_course import LAB, ROOT, make_course, recorded, released, run, scor
 from autograder.grading.course import Course, open_course
 from ds101.notebooks.release import release_labs as built
 
-pytestmark = [pytest.mark.grading, pytest.mark.notebook, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.grading,
+    pytest.mark.extended,
+    pytest.mark.notebook,
+    pytest.mark.needs("bubblewrap"),
+    pytest.mark.timeout(600),
+]
 JUDGE = "\nimport autograder.execute, grading_fake\nautograder.execute.judge_notebook = grading_fake.judge_notebook\n"
 LATE = "lab,student,due,timezone,grace_minutes,percent_per_day,most_percent\nlab01,,2026-10-12 12:00,UTC,0,10,50\n"
 
