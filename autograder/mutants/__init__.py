@@ -3,24 +3,31 @@
 A listed mutant is the reference solution with one bug that students make, written as an edit of its source.
 `python -m autograder.mutants` checks them all. With `--by-rule`, it generates mutants from the correct solutions.
 
-- labNN/__init__.py       a lab's listed mutants, and edits that leave its solution correct
-- labNN/alternative_N.py  correct solutions whose designs differ from the reference and from each other
-- labNN/equivalent.py     generated changes that introduce no bug, each with the reason
-- labNN/extensions.py     standard techniques, as edits that can be combined with any mutant
-- labNN/trivial.py        solutions that do almost nothing
-- trivial_solutions.py    loading the trivial solutions
-- operators.py            the mutation operators
-- score.py                the share of generated mutants that the checks catch
-- agreement.py            whether the notebook finds every bug that grading finds
-- runner.py               checking solutions in worker processes
-- false_positives.py      the search for correct solutions that lose points
+- labNN/__init__.py            a lab's listed mutants, and edits that leave its solution correct
+- labNN/alternative_N.py       correct solutions whose designs differ from the reference and from each other
+- labNN/counterexamples.json   stored runs that together break every rule of every property
+- labNN/equivalent.py          generated changes that introduce no bug, each with the reason
+- labNN/extensions.py          standard techniques, as edits that can be combined with any mutant
+- labNN/targeted.py            mutants that exist only to break a rule that no listed mutant breaks
+- labNN/trivial.py             solutions that do almost nothing
+- trivial_solutions.py         loading the trivial solutions
+- rules.py                     the rules of a lab's properties, read from its source
+- rule_tracing.py              which rules a run breaks
+- counterexamples.py           loading and replaying the stored runs
+- counterexample_search.py     finding a run for each rule that has none
+- counterexample_shrinking.py  shrinking such a run
+- operators.py                 the mutation operators
+- score.py                     the share of generated mutants that the checks catch
+- agreement.py                 whether the notebook finds every bug that grading finds
+- runner.py                    checking solutions in worker processes
+- false_positives.py           the search for correct solutions that lose points
 """
 
 from __future__ import annotations
 
 import importlib
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -98,6 +105,12 @@ def listed(lab: str, mistake: str, edits: Mapping[str, str], *breaks: str, alone
     return Mutant(lab, mistake.partition(":")[0], f"{mistake[0].upper()}{mistake[1:]}.", edits, frozenset(breaks), part)
 
 
+def retargeted(lab: str, name: str, *breaks: str) -> Mutant:
+    """Return a copy of a listed mutant, with which to search these properties for a rule that has no counterexample."""
+    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
+    return replace(mutant, name=f"{name} (targeted)", breaks=frozenset(breaks))
+
+
 def reference_source(lab: str) -> str:
     """Return the source of a lab's reference solution."""
     (path,) = (path for folder in ("solutions", own_labs.SOLUTIONS) for path in (ROOT / folder).glob(f"{lab}_*.py"))
@@ -115,7 +128,7 @@ def parts_of(lab: str, source: str, name: str) -> tuple[Any, ...]:
 
 def designs(lab: str) -> dict[str, str]:
     """Return the sources of the reference solution and the alternative solutions, by name."""
-    paths = sorted(_folder_of(lab).glob("alternative_*.py"))
+    paths = sorted(folder_of(lab).glob("alternative_*.py"))
     alternatives = {path.stem.replace("_", " "): path.read_text(encoding="utf-8") for path in paths}
     return {REFERENCE: reference_source(lab), **alternatives}
 
@@ -145,13 +158,14 @@ def _package_of(lab: str) -> Any:
     return importlib.import_module(f"autograder.mutants.{lab}")
 
 
-def _folder_of(lab: str) -> Path:
+def folder_of(lab: str) -> Path:
+    """Return the folder of a lab's mutants."""
     return Path(_package_of(lab).__file__).parent
 
 
 def optional_table(lab: str, module: str) -> Mapping[str, Any]:
     """Return the table `MODULE` from a lab's `module.py`, or an empty one if the lab has no such module."""
-    if not (_folder_of(lab) / f"{module}.py").exists():
+    if not (folder_of(lab) / f"{module}.py").exists():
         return {}
     table: Mapping[str, Any] = getattr(importlib.import_module(f"autograder.mutants.{lab}.{module}"), module.upper())
     return table

@@ -3,13 +3,14 @@
 By default, the command shows which properties catch each listed mutant. It fails if a mutant does not break its listed
 properties or breaks one of an earlier task, or if a correct solution fails. With `--by-rule`, it generates mutants from
 correct solutions and fails if too few are caught. With `--agreement`, it fails if grading deducts a point that the
-notebook's check awards.
+notebook's check awards. With `--counterexamples`, it stores a counterexample for each rule of each property.
 """
 
 from __future__ import annotations
 
 import argparse
 import sys
+from functools import partial
 
 from rich.console import Console
 from rich.progress import track
@@ -17,8 +18,9 @@ from rich.table import Table
 
 from autograder.mutants import Mutant, designs, labs, mutants_of
 from autograder.mutants.agreement import SEEDS, disagreements, is_simulated
+from autograder.mutants.counterexample_search import regenerate
 from autograder.mutants.false_positives import SOAK, false_positives
-from autograder.mutants.runner import Outcome, Task, run_in_workers
+from autograder.mutants.runner import Outcome, Task, run_in_workers, worker_pool
 from autograder.mutants.score import MIN_CAUGHT, scores
 from ds101.labs.specification import display_name_of
 
@@ -42,10 +44,18 @@ def main() -> int:
     parser.add_argument(
         "--agreement", action="store_true", help=f"compare the notebook's checks with grading on {SEEDS} seeds"
     )
+    parser.add_argument(
+        "--counterexamples", action="store_true", help="find and store a counterexample for each rule that lacks one"
+    )
+    parser.add_argument("--force", action="store_true", help="with --counterexamples, also replace those that work")
     options = parser.parse_args()
+    if options.force and not options.counterexamples:
+        parser.error("--force needs --counterexamples.")
     options.labs = [name.partition("-")[0] for name in options.labs]
     for name in set(options.labs) - set(labs(own=True)):
         parser.error(f"{name} has no mutants. The labs with mutants are {', '.join(labs(own=True))}.")
+    if options.counterexamples:
+        return store_counterexamples(options.labs, keep=not options.force)
     if options.agreement:
         return print_disagreements(options.labs)
     if options.by_rule:
@@ -70,6 +80,19 @@ def main() -> int:
         else "Every mutant broke the properties listed for it, and there were no false positives."
     )
     return 1 if failures else 0
+
+
+def store_counterexamples(lab_names: list[str], *, keep: bool) -> int:
+    """Regenerate the stored counterexamples, print the rules that still have none, and return the exit status."""
+    is_complete = True
+    with worker_pool() as pool:
+        for lab, missing in zip(lab_names, pool.map(partial(regenerate, keep=keep), lab_names), strict=True):
+            if missing:
+                is_complete = False
+                print(f"{lab}: no mutant breaks these rules. Add one to the lab's targeted.py.", *missing, sep="\n  ")
+            else:
+                print(f"{lab}: every rule has a counterexample.", flush=True)
+    return 0 if is_complete else 1
 
 
 def print_scores(lab_names: list[str]) -> int:

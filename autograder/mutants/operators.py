@@ -33,19 +33,32 @@ EMPTY_VALUE = "type({})()"  # The empty value of the same type.
 
 
 @functools.cache
-def changes_of(lab: str, solution: str) -> dict[str, str]:
-    """Return the mutated sources of a correct solution, by the name of the change."""
-    return dict(changes(designs(lab)[solution]))
+def changes_of(lab: str, solution: str) -> tuple[str, ...]:
+    """Return the names of the possible changes to a correct solution."""
+    return tuple(name for name, _ in _mutated_trees(designs(lab)[solution]))
+
+
+def changed_source(lab: str, solution: str, change: str) -> str:
+    """Return the source of a correct solution with the change that has this name."""
+    for name, tree in _mutated_trees(designs(lab)[solution]):
+        if name == change:
+            return ast.unparse(tree)
+    raise KeyError(change)
 
 
 def changes(source: str) -> Iterator[tuple[str, str]]:
     """Yield the name of each possible change and the mutated source, in a deterministic order."""
+    return ((name, ast.unparse(tree)) for name, tree in _mutated_trees(source))
+
+
+def _mutated_trees(source: str) -> Iterator[tuple[str, ast.AST]]:
+    """Yield the name of each change, with a tree that has this change until the next one is requested."""
     tree, seen = ast.parse(source), Counter[str]()
     for where, function in _functions(tree, ""):
         for description in _in_place(function):
             name = f"{where}: {description}"
             seen[name] += 1
-            yield name if seen[name] == 1 else f"{name} ({seen[name]})", ast.unparse(tree)
+            yield name if seen[name] == 1 else f"{name} ({seen[name]})", tree
 
 
 def _functions(node: ast.AST, inside: str) -> Iterator[tuple[str, ast.FunctionDef]]:

@@ -12,7 +12,7 @@ from types import FunctionType
 from typing import Any
 
 from autograder.mutants import correct_solutions, mutants_of, parts_of
-from autograder.mutants.operators import changes_of
+from autograder.mutants.operators import changed_source
 from ds101.labs.checking import reports
 from ds101.labs.report import Report
 from ds101.labs.specification import Effort, Property, find_lab
@@ -51,7 +51,7 @@ class Task:
     def parts(self) -> tuple[Any, ...]:
         """Return the parts to check."""
         if self.change:
-            parts = parts_of(self.lab, changes_of(self.lab, self.solution)[self.change], self.change)
+            parts = parts_of(self.lab, changed_source(self.lab, self.solution, self.change), self.change)
             changed = self.change.split(":")[0].split(".")[0]
             needed = {part for prop in properties_using(self.lab, parts, changed) for part in prop.needs}
             return tuple(part for part in parts if part.__name__ in needed) or parts
@@ -99,7 +99,7 @@ class Outcome:
 def run_task(task: Task) -> Outcome:
     """Check one solution in this process."""
     began = time.monotonic()
-    report = _report(task)
+    report = report_on(task)
     return Outcome(
         task,
         report.broken,
@@ -112,7 +112,8 @@ def run_task(task: Task) -> Outcome:
     )
 
 
-def _report(task: Task) -> Report:
+def report_on(task: Task) -> Report:
+    """Check one solution in this process, and return the report as it is when the task is complete."""
     effort = Effort(task.seed, task.size, worlds=task.worlds)
     is_explained = False  # The first report with a broken property precedes the explanation.
     with redirect_progress(lambda _: None):

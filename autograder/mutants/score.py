@@ -12,7 +12,7 @@ from random import Random
 
 from autograder.mutants import designs, equivalent_changes
 from autograder.mutants.operators import changes_of
-from autograder.mutants.runner import Task, run_in_workers
+from autograder.mutants.runner import Task, run_in_workers, run_task
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import judge_in_worlds
 
@@ -39,18 +39,23 @@ class Score:
 def scores(lab: str, sample: int = 0) -> Iterator[Score]:
     """Yield the score for each of a lab's designs, from a fixed sample of its mutants or, by default, from all."""
     for solution in designs(lab):
-        equivalent = equivalent_changes(lab, solution)
-        changes = [change for change in changes_of(lab, solution) if change not in equivalent]
-        if sample:
-            changes = Random(f"{lab} {solution}").sample(changes, min(sample, len(changes)))
+        changes = buggy_changes(lab, solution, sample)
         missed = uncaught(lab, solution, changes)
-        yield Score(lab, solution, len(equivalent), len(changes) - len(missed), missed)
+        yield Score(lab, solution, len(equivalent_changes(lab, solution)), len(changes) - len(missed), missed)
+
+
+def buggy_changes(lab: str, solution: str, sample: int = 0) -> list[str]:
+    """Return the changes that are not listed as equivalent, or a fixed sample of them."""
+    equivalent = equivalent_changes(lab, solution)
+    changes = [change for change in changes_of(lab, solution) if change not in equivalent]
+    return Random(f"{lab} {solution}").sample(changes, min(sample, len(changes))) if sample else changes
 
 
 def uncaught(lab: str, solution: str, changes: Sequence[str]) -> list[str]:
     """Return the changes with which the solution still gets full points."""
     worlds = IN_MEMORY if find_lab(lab).judging is judge_in_worlds else frozenset()
-    outcomes = run_in_workers([Task(lab, solution, worlds=worlds, change=change) for change in changes])
+    tasks = [Task(lab, solution, worlds=worlds, change=change) for change in changes]
+    outcomes = run_in_workers(tasks) if len(tasks) > 1 else map(run_task, tasks)
     return [outcome.task.change for outcome in outcomes if not outcome.broken and not outcome.open]
 
 

@@ -1,76 +1,106 @@
-"""Tests of the labs' checks: each mutant breaks its listed properties."""
+"""Tests of the labs' checks: a search finds each listed mutant's bug, and the report explains it."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
+from dataclasses import replace
 from itertools import islice
 
 import pytest
 
 from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutants_of
 from autograder.mutants.agreement import compare, disagreements, is_simulated
-from autograder.mutants.runner import Outcome, Task, run_in_workers
-from autograder.mutants.score import MIN_CAUGHT, scores, stale, uncaught
+from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
+from autograder.mutants.runner import Task, report_on, run_in_workers
+from autograder.mutants.score import MIN_CAUGHT, SIMULATION, scores, stale, uncaught
 from ds101.labs.specification import Effort, find_lab
+from ds101.trials.trial import NO_FAULTS
+from ds101.verdict import Verdict
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(7200)]
-# `make test` checks one mutant per lab. That is the first one, except where its check takes a minute.
-QUICK = {"lab02": 1, "lab06": 1, "lab11": 4}
-
-
-@pytest.fixture(scope="module", params=labs())
-def results(request: pytest.FixtureRequest, count: Callable[[int, int], int]) -> Sequence[tuple[Mutant, Outcome]]:
-    mutants = mutants_of(request.param)
-    if not count(0, 1):
-        mutants = [mutants[QUICK.get(request.param, 0)]]
-    judged = run_in_workers([Task(request.param, mutant.name, until=mutant.breaks) for mutant in mutants])
-    return list(zip(mutants, judged, strict=True))
-
-
-def test_mutants_break_their_listed_properties_and_none_of_an_earlier_task(results) -> None:
-    mismatches = [
-        f"{mutant.name}: {mutant.mismatch(result.broken)}\n{result.text}"
-        for mutant, result in results
-        if mutant.mismatch(result.broken)
-    ]
-    assert not mismatches, "\n\n".join(mismatches)
+pytestmark = pytest.mark.timeout(7200)
+# For each lab, a bug that shows only in a run with a fault.
+NEEDS_A_FAULT = {
+    "lab01": "ignores truncation",
+    "lab02": "table in memory",
+    "lab03": "late watch",
+    "lab04": "no eviction",
+    "lab05": "drops early posts",
+    "lab06": "volatile highest token",
+    "lab07": "no timeout",
+    "lab08": "volatile configuration",
+    "lab09": "single Ack",
+    "lab10": "volatile siblings",
+    "lab11": "volatile counter",
+    "lab12": "restores only the term",
+    "lab13": "vote not restored",
+}
 
 
-def test_the_report_for_a_mutant_is_short_and_shows_no_library_code(
-    results: Sequence[tuple[Mutant, Outcome]],
-) -> None:
-    for mutant, result in results:
-        counterexample = result.text.partition("\n\n")[2].splitlines()
-        assert len(counterexample) <= 25, result.text
-        assert "Hint:" in result.text
-        assert f"check('{mutant.lab}'" in result.text
-        assert "Traceback" not in result.text
-        assert "/ds101/" not in result.text
+def mutant_named(lab: str, name: str) -> Mutant:
+    (mutant,) = (candidate for candidate in mutants_of(lab) if candidate.name == name)
+    return mutant
 
 
-def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(count: Callable[[int, int], int]) -> None:
-    seeds = range(2, 2 + count(0, 1))
-    if not seeds:
-        pytest.skip("slow: runs only in `make soak`")
-    tasks = [Task(lab, mutant.name, seed) for lab in labs() for mutant in mutants_of(lab) for seed in seeds]
-    listed = {(mutant.lab, mutant.name): mutant for lab in labs() for mutant in mutants_of(lab)}
-    for result in run_in_workers(tasks):
-        assert not listed[result.task.lab, result.task.solution].mismatch(result.broken), (
-            f"{result.task}\n{result.text}"
-        )
+def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: str) -> None:
+    """Assert that a mutant breaks its listed properties and none of an earlier task, and that its report is helpful."""
+    assert not mutant.mismatch(broken), f"{mutant.name}: {text}"
+    assert len(text.partition("\n\n")[2].splitlines()) <= 25, text
+    assert "Hint:" in text
+    assert f"check('{mutant.lab}'" in text
+    assert "Traceback" not in text
+    assert "/ds101/" not in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
-def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(
-    lab: str, count: Callable[[int, int], int]
-) -> None:
-    if not count(0, 1):
-        pytest.skip("slow: runs only in `make soak`")
+def test_a_seeded_search_finds_a_bug_that_needs_a_fault(lab: str) -> None:
+    mutant = mutant_named(lab, NEEDS_A_FAULT[lab])
+    report = report_on(Task(lab, mutant.name, worlds=SIMULATION, until=mutant.breaks))
+    assert_caught_and_explained(mutant, report.broken, report.text())
+
+    prop, parts = report.explained, find_lab(lab).parts_among(mutant.parts())
+    stage, _, trial = simulated_trial(
+        prop, parts, "{} {}: day {}".format(prop.title, *report.findings[prop.title].origin)
+    )
+    assert trial.faults.steps
+    without_faults = simulated_line(prop, stage, replace(trial, faults=NO_FAULTS))
+    assert replay(prop, parts, without_faults).verdict is not Verdict.BROKEN
+
+
+@pytest.mark.cluster
+def test_a_seeded_search_finds_a_bug_that_needs_a_broken_connection() -> None:
+    mutant = mutant_named("lab01", NEEDS_A_FAULT["lab01"])
+    report = report_on(Task("lab01", mutant.name, until=mutant.breaks))
+    assert_caught_and_explained(mutant, report.broken, report.text())
+    assert "The stream ended inside a frame" in report.text()
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("lab", labs())
+def test_every_listed_mutant_is_caught_and_explained(lab: str) -> None:
+    mutants = mutants_of(lab)
+    outcomes = run_in_workers([Task(lab, mutant.name, until=mutant.breaks) for mutant in mutants])
+    for mutant, outcome in zip(mutants, outcomes, strict=True):
+        assert_caught_and_explained(mutant, outcome.broken, outcome.text)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("lab", labs())
+def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(lab: str) -> None:
+    mutants = mutants_of(lab)
+    outcomes = run_in_workers([Task(lab, mutant.name, seed=2) for mutant in mutants])
+    for mutant, outcome in zip(mutants, outcomes, strict=True):
+        assert not mutant.mismatch(outcome.broken), f"{outcome.task}\n{outcome.text}"
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
+def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(lab: str) -> None:
     assert [messages for messages in disagreements(mutants_of(lab)) if messages] == []
 
 
+@pytest.mark.slow
 def test_a_notebook_check_that_is_too_weak_is_reported_as_a_disagreement() -> None:
-    # This bug needs five nodes.
-    (mutant,) = (candidate for candidate in mutants_of("lab10") if candidate.name == "one acknowledgment")
-    model_checking, simulation = Effort(worlds=frozenset({"orders"})), Effort(worlds=frozenset({"simulation"}))
+    mutant = mutant_named("lab10", "one acknowledgment")  # This bug needs five nodes.
+    model_checking, simulation = Effort(worlds=frozenset({"orders"})), Effort(worlds=SIMULATION)
     (message,) = compare(mutant, grading=simulation, notebook=model_checking)
     assert message.startswith("lab10, one acknowledgment: only grading breaks 'linearizability'")
 
@@ -88,6 +118,8 @@ def test_each_lab_has_enough_mutants(lab: str) -> None:
     assert len({mutant.name for mutant in mutants}) == len(mutants)
 
 
+@pytest.mark.cluster
+@pytest.mark.extended
 @pytest.mark.parametrize("lab", labs())
 def test_generated_mutants_are_caught(lab: str, count: Callable[[int, int], int]) -> None:
     lab_scores = list(islice(scores(lab, sample=count(1, 0)), count(1, 100)))
@@ -95,15 +127,15 @@ def test_generated_mutants_are_caught(lab: str, count: Callable[[int, int], int]
     assert len(missed) <= (1 - MIN_CAUGHT) * sum(score.mistakes for score in lab_scores), "\n".join(missed)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())
 def test_every_change_listed_as_equivalent_is_still_generated(lab: str) -> None:
     assert not stale(lab)
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("lab", labs())
-def test_changes_listed_as_equivalent_get_full_points(lab: str, count: Callable[[int, int], int]) -> None:
-    if not count(0, 1):
-        pytest.skip("slow: runs only in `make soak`")
+def test_changes_listed_as_equivalent_get_full_points(lab: str) -> None:
     for solution in designs(lab):
         changes = list(equivalent_changes(lab, solution))
         assert uncaught(lab, solution, changes) == changes, solution

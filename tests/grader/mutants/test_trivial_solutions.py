@@ -10,11 +10,16 @@ IN_MEMORY = frozenset({"orders", "simulation"})
 ONE_PER_LAB = list({solution.lab: solution for solution in trivial_solutions()}.values())
 SLOW_LABS = ("lab04", "lab08", "lab09", "lab13")
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.parametrize("solution", trivial_solutions(), ids=repr)
-def test_a_trivial_solution_earns_nothing(solution: TrivialSolution, count) -> None:
-    if (solution not in ONE_PER_LAB or solution.lab in SLOW_LABS) and not count(0, 1):
-        pytest.skip("slow: runs only in `make soak`")
+
+def with_tier(solution: TrivialSolution):
+    is_sampled = solution in ONE_PER_LAB and solution.lab not in SLOW_LABS
+    return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
+
+
+@pytest.mark.parametrize("solution", [with_tier(solution) for solution in trivial_solutions()])
+def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)
     assert report.points == 0, report.text()
 

@@ -1,0 +1,56 @@
+"""Shrinking a case so that it still breaks the same rules. A report's shrinking may drift to a different one."""
+
+from __future__ import annotations
+
+import msgspec
+
+from autograder.mutants.counterexamples import (
+    Case,
+    case_line,
+    problems_with,
+    property_of_line,
+    rules_broken_in,
+    simulated_line,
+    simulated_trial,
+    solution,
+)
+from autograder.mutants.rule_tracing import rules_broken_by
+from ds101.checks.result import CheckResult, broken, holds
+from ds101.labs.specification import Property
+from ds101.shrink import shrink
+from ds101.trials import Run
+from ds101.trials.shrinking import remove_in_bulk, shrink_trial, trim_after_violation
+
+MAX_RUNS = 8  # The budget of each method. Larger ones gain little, because the search tries small trials first.
+
+
+def shrunk(lab: str, case: Case) -> Case:
+    """Return a smaller version of a case if one works. A schedule from the model checker is already the shortest."""
+    prop = property_of_line(lab, case.replay)
+    line = _simpler_test_case(prop, case) if "simpler" in prop.data else _smaller_trial(prop, case)
+    smaller = Case(case.mutant, case.rules, line)
+    # A smaller trial can leave the system model, and the reference solution may then break the property too.
+    return case if smaller == case or any(problems_with(lab, smaller)) else smaller
+
+
+def _smaller_trial(prop: Property, case: Case) -> str:
+    def check(run: Run) -> CheckResult:
+        return broken("") if rules_broken_by(prop, run).issuperset(case.rules) else holds()
+
+    simulated = simulated_trial(prop, solution(prop.lab, case.mutant), case.replay)
+    if simulated is None or not prop.data.get("story", True):  # A property without a story measures a fixed workload.
+        return case.replay
+    stage, nodes, trial = simulated
+    if not prop.data.get("live"):
+        trial = trim_after_violation(trial, nodes, check)
+    trial = shrink_trial(remove_in_bulk(trial, nodes, check, MAX_RUNS), nodes, check, MAX_RUNS)
+    return simulated_line(prop, stage, trial)
+
+
+def _simpler_test_case(prop: Property, case: Case) -> str:
+    def breaks_rules(test_case: object) -> bool:
+        rules, _ = rules_broken_in(prop.lab, case.mutant, case_line(prop, test_case))
+        return rules == case.rules
+
+    original = msgspec.json.decode(case.replay.removeprefix(prop.title), type=prop.data["case"])
+    return case_line(prop, shrink(original, prop.data["simpler"], breaks_rules, range(MAX_RUNS)))

@@ -1,0 +1,70 @@
+"""Mutants of lab12 that break the rules that no listed mutant breaks first."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from autograder.mutants import listed, retargeted
+from autograder.mutants.lab12 import COMPLEXITY, COUNTING, GRANTING, LOG_COMPARISON, QUORUM, STABILITY, TIMEOUT
+
+mutant = partial(listed, "lab12")
+again = partial(retargeted, "lab12")
+
+REPLY = "self.send(leader, HeartbeatReply(self.term))"
+HEARTBEAT = "self.broadcast(Heartbeat(self.term))"
+REQUEST = "RequestVote(self.term, self.last_log_index, self.last_log_term)"
+RESTART_AS_FOLLOWER = 'self.role = "follower"\n        self.await_leader()\n        ### END'
+
+TARGETED = [
+    again("ignores its earlier vote", GRANTING),
+    again("refuses equal logs", LOG_COMPARISON, STABILITY),
+    again("swaps two fields", COUNTING),
+    again("never starts an election", STABILITY),
+    again("heartbeats do not reset the timer", STABILITY),
+    mutant(
+        "asks one peer: the others get no request",
+        {f"self.broadcast({REQUEST})": f"self.send(self.peers[0], {REQUEST})"},
+        COUNTING,
+    ),
+    mutant(
+        "leads after a restart: the role is stored",
+        {
+            'self.role = "leader"': 'self.role = "leader"\n        self.storage["led"] = self.term',
+            RESTART_AS_FOLLOWER: (
+                'self.role = "follower"\n'
+                "        self.await_leader()\n"
+                '        if self.storage.get("led") == self.term:\n'
+                "            self.become_leader()\n"
+                "        ### END"
+            ),
+        },
+        QUORUM,
+    ),
+    mutant(
+        "followers send heartbeats: each heartbeat is answered with a stale one",
+        {REPLY: f"{REPLY}\n        if heartbeat.term:\n            self.send(leader, Heartbeat(0))"},
+        STABILITY,
+    ),
+    mutant(
+        "forgotten follower: without replies, the leader drops a follower, which waits forever",
+        {
+            REPLY: "self.cancel_timer(ElectionTimeout())",
+            "        self.send_heartbeat()\n\n": "        self.beats = 0\n        self.send_heartbeat()\n\n",
+            HEARTBEAT: (
+                "self.beats += 1\n"
+                "        for peer in self.peers[self.beats > 12 :]:\n"
+                "            self.send(peer, Heartbeat(self.term))"
+            ),
+        },
+        STABILITY,
+    ),
+    mutant(
+        "followers ask for votes: each heartbeat is answered with a stale request",
+        {REPLY: f"self.send(leader, {REQUEST.replace('self.term', '0')})"},
+        COMPLEXITY,
+    ),
+    mutant("double replies: each heartbeat is answered twice", {REPLY: f"{REPLY}\n        {REPLY}"}, COMPLEXITY),
+    again("uses a fixed timeout", TIMEOUT),
+]
+
+UNREACHABLE = {"one leader a term > _unless_among_peers": "The check passes it only a result that holds."}
