@@ -143,7 +143,7 @@ def reports_on(
     """Yield the partial reports on these properties, as `reports` does. Only `explain` shrinks the first failure."""
     if specification.judging is judge_by_cases and runner_of(*parts.values()):
         preload(runner_of.__module__)  # The parts run in a sandbox, so no local process needs the lab's code.
-    else:
+    elif specification.judging is judge_by_cases or _may_start_nodes(effort):
         for module in dict.fromkeys(prop.check.__module__ for prop in asked):
             preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
     evaluator = specification.judging(parts, asked, effort)
@@ -177,6 +177,11 @@ def reports_on(
             with accepting_any_design():
                 findings[first] = evaluator.explain(prop, findings[first])
     yield report(), None
+
+
+def _may_start_nodes(effort: Effort) -> bool:
+    """Return whether a check in stages may use real processes. Otherwise, it does not need the supervisor."""
+    return ": real " in effort.replay if effort.replay else not effort.worlds or "processes" in effort.worlds
 
 
 def _unscored(result: CheckResult, notice: str) -> CheckResult:
