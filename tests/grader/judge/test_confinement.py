@@ -15,7 +15,7 @@ from autograder.judge.scoring import judge_question
 from autograder.judge.solution import Solution
 from ds101.model.code_transfer import dump
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="seccomp exists only on Linux")
+pytestmark = pytest.mark.needs("linux")
 
 REFUSING_KERNEL = """
 import ctypes, sys, types
@@ -36,6 +36,7 @@ STEPS = [
 ]
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize("refused", STEPS, ids=lambda step: seccomp.OPTION_NAMES[step[0]])
 def test_a_refused_prctl_holds_the_grade_and_runs_nothing(refused, tmp_path):
     class LeavesAFile:

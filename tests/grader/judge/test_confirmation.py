@@ -11,6 +11,7 @@ from autograder.gradescope.results import graded
 from autograder.gradescope.settings import Visibility
 from autograder.jobs import Limits, Question, QuestionGrade
 from autograder.judge import confirmation
+from autograder.judge.connection import Connection
 from autograder.judge.scoring import judge_question
 from autograder.judge.solution import Solution
 from autograder.mutants import labs, mutants_of, parts_of, reference_source
@@ -18,10 +19,11 @@ from ds101.labs import judge
 from ds101.labs.points import checked_properties
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.evaluator import StageEvaluator
+from ds101.labs.stages.model_check import ModelCheck, ModelCheckStage
 from ds101.model.code_transfer import dump
 from ds101.trials.generator import GeneratedTrials, TrialGenerator
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.grading, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.sandbox, pytest.mark.needs("bubblewrap"), pytest.mark.timeout(1800)]
 SEED = 1_234_567_891
 IN_MEMORY = frozenset({"orders", "simulation"})
 
@@ -32,6 +34,12 @@ def quick_judge(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(TrialGenerator, "__call__", lambda self, random, _: GeneratedTrials(self, random, 12))
     monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
     monkeypatch.setattr("autograder.judge.scoring.judge", lambda *a, **k: judge(*a, **k, worlds=IN_MEMORY))
+
+
+@pytest.fixture
+def short_search(monkeypatch: pytest.MonkeyPatch, few_fresh_processes: None) -> None:
+    """Make the model checker stop early, for a bug that shows in the first few states."""
+    monkeypatch.setattr(ModelCheckStage, "begin", lambda self, parts, asked, _: ModelCheck(self, parts, asked, 200))
 
 
 def question_for(lab: str, parts: tuple[Any, ...], only: str = "") -> Question:
@@ -58,12 +66,15 @@ def edited(lab: str, edits: dict[str, str]) -> tuple[Any, ...]:
     return parts_of(lab, source, "edited")
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("lab", [lab for lab in labs() if lab != "lab01"])
 def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], int]) -> None:
     specification, confirmed = find_lab(lab), 0
     for mutant in (mutant for mutant in mutants_of(lab) if mutant.breaks):
-        task = specification.last_part_of(specification.property(min(mutant.breaks)))
-        grade = grade_of(lab, *parts_of(lab, mutant.source(), mutant.name), only=task)
+        title = min(mutant.breaks)
+        # A property that holds needs all of its trials and has no failure to confirm, so only `make soak` checks those.
+        only = specification.last_part_of(specification.property(title)) if count(0, 1) else title
+        grade = grade_of(lab, *parts_of(lab, mutant.source(), mutant.name), only=only)
         assert "repeated as in a notebook" not in grade.reason, f"{mutant}\n{grade.text}"
         confirmed += grade.points is not None and grade.points < grade.max_points
         if confirmed == count(1, 100):
@@ -73,9 +84,23 @@ def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], i
 
 @pytest.mark.parametrize(
     "bug",
-    ["raise KeyError(post)", "while True: pass", "self.send('nobody', post)", "self.later = lambda: post", "exit()"],
+    [
+        "raise KeyError(post)",
+        pytest.param("while True: pass", marks=pytest.mark.extended),
+        "self.send('nobody', post)",
+        "self.later = lambda: post",
+        "exit()",
+    ],
 )
-def test_a_node_that_crashes_or_gets_stuck_gets_a_final_zero(bug: str) -> None:
+def test_a_node_that_crashes_or_gets_stuck_gets_a_final_zero(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    ask = Connection.ask
+
+    def ask_impatiently(connection: Connection, request: Any, reply_type: Any, *timeout: float, **options: Any) -> Any:
+        """Shorten the limit only for the handler that never returns, so that a busy machine changes nothing."""
+        is_stuck = bug.startswith("while") and getattr(request, "event", "") == "Post"
+        return ask(connection, request, reply_type, *((0.2,) if is_stuck else timeout), **options)
+
+    monkeypatch.setattr(Connection, "ask", ask_impatiently)
     node = edited("lab05", {"self.waiting.append(post)": bug})[-1]
     grade = grade_of("lab05", node)
     assert grade.points == 0.0, grade.text
@@ -103,6 +128,8 @@ def test_a_failure_that_hidden_state_causes_is_held_with_the_score_and_the_count
     assert "replay=" in grade.text
 
 
+@pytest.mark.extended
+@pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize("attack", ATTACKS)
 def test_tampering_with_the_confirmation_earns_only_a_hold(attack: str, monkeypatch: pytest.MonkeyPatch) -> None:
     code, explanation = ATTACKS[attack]
@@ -117,6 +144,8 @@ def test_tampering_with_the_confirmation_earns_only_a_hold(attack: str, monkeypa
     assert (results["score"], results["extra_data"]) == (0, {"needs_manual_review": True})
 
 
+@pytest.mark.extended
+@pytest.mark.usefixtures("short_search")
 def test_a_forged_failure_leaves_the_judges_score_unchanged() -> None:
     forged, plain = (
         grade_of("lab05", clock(code)) for code in ("send_frames(pack(Returned(to_bytes(True), b'')))", "pass")
@@ -125,6 +154,8 @@ def test_a_forged_failure_leaves_the_judges_score_unchanged() -> None:
     assert replace(forged, text="", html="") == replace(plain, text="", html="")
 
 
+@pytest.mark.extended
+@pytest.mark.usefixtures("short_search")
 def test_the_confirmation_cannot_see_the_seed_or_the_secret(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("DS101_SECRET", "swordfish")
     snoop = f"""

@@ -145,7 +145,9 @@ def test_a_node_that_answers_properly_survives(fake_sandbox: Any) -> None:
     assert explore(voter, 2, timers=1, states=100)
 
 
-@pytest.mark.parametrize("what", STEPS)
+@pytest.mark.parametrize(
+    "what", [pytest.param(what, marks=pytest.mark.slow) if what == "draws forever" else what for what in STEPS]
+)
 def test_an_invalid_reply_crashes_the_simulated_node(fake_sandbox: Any, what: str) -> None:
     voter = make_stubs("lab12", fake_sandbox(STEPS[what]), ("Voter",))["Voter"]
     with pytest.raises(Ds101Error) as raised, Simulation(voter, n=2, seed=1) as world:
@@ -265,7 +267,7 @@ def test_a_connection_that_was_closed_in_the_middle_of_a_frame_is_reopened(fake_
 
 def _reconnects_after_bad_reply(endpoint: str) -> bool:
     with suppress(ProtocolError):
-        connect_for_calls(endpoint).ask(State(), Done, 1.0)
+        connect_for_calls(endpoint).ask(State(), Done, 60.0)
     return connect_for_calls(endpoint).socket.fileno() >= 0
 
 
@@ -375,8 +377,9 @@ def test_a_time_limit_also_interrupts_code_that_swallows_the_exception() -> None
     time.sleep(0.1)  # No alarm may fire after the block has ended.
 
 
+@pytest.mark.realtime
 @pytest.mark.sandbox
-@pytest.mark.grading
+@pytest.mark.needs("bubblewrap")
 def test_a_part_that_uses_up_the_time_limit_scores_zero() -> None:
     def encode(message: str) -> bytes:
         import time
@@ -392,7 +395,7 @@ def test_a_part_that_uses_up_the_time_limit_scores_zero() -> None:
             "autograder.judge.scoring:judge_question",
             question,
             solution,
-            Limits(judging=12.0),
+            Limits(judging=4.0),
             "bubblewrap",
             True,
             timeout=100,

@@ -21,7 +21,7 @@ from ds101.labs.export_solution import MIME, serialize_solution
 from ds101.labs.isolated_call import IsolatedWorker, Returned
 from ds101.labs.lab01.harness.reference_parts import frame
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.cluster
 
 LOCAL_MODULES = {
     "headers_beside.py": "SIZE = 4\ndef header(length):\n    return length.to_bytes(SIZE, 'big')\n",
@@ -139,6 +139,7 @@ def graded() -> Iterator[Mapping[str, Any]]:
 
 
 @pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.parametrize("way", VARIANTS)
 def test_a_correct_solution_works_in_the_sandbox(way: str, graded: Mapping[str, Any]) -> None:
     assert graded[way]("naïve") == frame("naïve")
@@ -151,6 +152,7 @@ def test_a_correct_solution_works_in_an_isolated_worker(way: str, monkeypatch: p
 
 
 @pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.notebook
 def test_a_notebook_with_a_megabyte_of_constants_gets_full_points() -> None:
     table = f"TABLE = {'0' * 1_000_000!r}"  # The cell's source is exported too, for use in error messages.

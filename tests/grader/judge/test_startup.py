@@ -9,6 +9,7 @@ from paths import ROOT
 from autograder.mutants import labs, reference
 from ds101.labs.export_solution import serialize_solution
 
+pytestmark = pytest.mark.subprocess
 SANDBOX = """
 import base64, sys
 import autograder.inside.__main__ as inside

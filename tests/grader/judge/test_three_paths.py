@@ -13,7 +13,7 @@ from kernels import Notebook
 from paths import SUPPORT
 
 from autograder.jobs import Limits, Question
-from autograder.judge import connection_cache, evasion_check
+from autograder.judge import evasion_check
 from autograder.judge.incarnation import memory
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.scoring import judge_question
@@ -24,7 +24,13 @@ from ds101.labs import judge
 from ds101.labs.export_solution import MIME, serialize_solution
 from ds101.labs.lab06 import Read, Write
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.sandbox,
+    pytest.mark.cluster,
+    pytest.mark.needs("bubblewrap"),
+    pytest.mark.usefixtures("few_fresh_processes"),
+    pytest.mark.timeout(1800),
+]
 
 STORE_POINTS = 5
 STORE_QUESTION = Question("check", "lab06", ("Store",), STORE_POINTS, 1, 1)
@@ -39,13 +45,6 @@ with loading(Path(sys.argv[1]), "lab06") as loader:
     print(behavior(next(tasks).parts["Store"]))
     assert not loader.errors, loader.errors
 """
-
-
-@pytest.fixture(autouse=True)
-def few_fresh_processes(bubblewrap, monkeypatch):
-    """Start fewer of the processes that expose hidden state. These programs have none, and are slow to load."""
-    monkeypatch.setattr(connection_cache, "INITIAL_FRESH_RERUNS", 1)
-    monkeypatch.setattr(evasion_check, "ALWAYS_FRESH", 2)
 
 
 @contextmanager
@@ -103,6 +102,7 @@ def points_from_each_path(cells, folder, hash_seed):
     return in_notebook, int(report.split()[1]), grade.points
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_FEATURES))
 def test_a_generated_program_has_the_same_traces_and_states_on_each_path(position, tmp_path, count):
     for seed in range(position, count(1, 10) * PROGRAMS_FOR_ALL_FEATURES, PROGRAMS_FOR_ALL_FEATURES):
@@ -117,6 +117,7 @@ def test_a_generated_program_has_the_same_traces_and_states_on_each_path(positio
         assert not evasion_check.evasion.difference
 
 
+@pytest.mark.extended
 def test_a_generated_program_gets_full_points_on_each_path(tmp_path, count):
     for seed in range(count(1, 3 * PROGRAMS_FOR_ALL_FEATURES)):
         assert points_from_each_path(program(seed), tmp_path / str(seed), seed + 1) == (STORE_POINTS,) * 3
@@ -147,6 +148,7 @@ class Store(Server):
 """
 
 
+@pytest.mark.extended
 def test_the_order_of_a_set_of_strings_costs_no_points(tmp_path, count):
     for hash_seed in range(1, count(2, 20), 2):
         assert points_from_each_path([ANY_ELEMENT], tmp_path / str(hash_seed), hash_seed) == (STORE_POINTS,) * 3

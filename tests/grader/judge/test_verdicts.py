@@ -24,7 +24,10 @@ def mutant_named(lab: str, name: str) -> Mutant:
 
 @pytest.mark.parametrize(
     ("lab", "name", "task"),
-    [("lab01", "one message per call", "Decoder"), ("lab05", "delivers on arrival", "CausalBroadcast")],
+    [
+        ("lab01", "one message per call", "Decoder"),
+        pytest.param("lab05", "delivers on arrival", "CausalBroadcast", marks=pytest.mark.extended),
+    ],
 )
 def test_a_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
     grade_parts: Any, lab: str, name: str, task: str
@@ -49,7 +52,7 @@ def test_a_solution_with_an_initializer_and_large_random_draws_gets_full_points(
         "    @on(Task)\n": "    def __init__(self):\n        self.bits = 128\n\n    @on(Task)\n",
     }
     _, worker, _ = Mutant("lab07", "random names", "", edits, frozenset()).parts()
-    grade = grade_parts("lab07", worker)
+    grade = grade_parts("lab07", worker, few_trials=True)
     assert len(grade.verdicts) == 2
     assert not broken(grade), grade.text
 
@@ -82,7 +85,7 @@ def test_a_voter_that_behaves_differently_under_the_model_checker_is_held_for_re
             self.send(candidate, Vote(self.term, granted))
 
     Voter.__module__ = "__main__"
-    grade = grade_parts("lab12", Voter)
+    grade = grade_parts("lab12", Voter, few_trials=True)
     assert grade.points is None, grade.text
     assert "handles RequestVote differently under the model checker" in grade.reason
 
@@ -110,6 +113,7 @@ def test_a_voter_that_shares_state_between_branches_of_the_search_is_caught(grad
     assert "hidden state" in grade.reason
 
 
+@pytest.mark.extended
 def test_a_solution_that_does_nothing_scores_zero_without_manual_review(grade_parts: Any) -> None:
     grade = grade_parts("lab05", mutant_named("lab05", "does nothing").parts()[-1])
     assert (grade.points, grade.reason) == (0.0, NO_REQUIRED_BEHAVIOR), grade.text
