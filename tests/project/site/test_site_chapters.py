@@ -2,6 +2,7 @@
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
+from site_editor import replace_code
 
 pytestmark = pytest.mark.browser
 
@@ -18,7 +19,7 @@ def button(cell: Locator, name: str) -> Locator:
 
 def edit(cell: Locator, code: str) -> None:
     button(cell, "Edit").click()
-    cell.get_by_role("textbox").fill(code)
+    replace_code(cell.get_by_role("textbox"), code)
 
 
 def run(cell: Locator) -> str:

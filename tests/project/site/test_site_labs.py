@@ -11,6 +11,7 @@ import nbformat
 import pytest
 from paths import ROOT
 from playwright.sync_api import BrowserContext, Locator, Page, expect
+from site_editor import replace_code
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
@@ -40,7 +41,9 @@ def toolbar(page: Page, label: str) -> Locator:
 
 def write(page: Page, label: str, code: str) -> None:
     toolbar(page, label).get_by_role("button", name="Edit").click()
-    page.get_by_role("textbox", name=label, exact=True).fill(code)
+    editor = page.get_by_role("textbox", name=label, exact=True)
+    replace_code(editor, code)
+    expect(editor).to_have_text(code.replace("\n", ""))  # Each line is an element of its own.
 
 
 def run_check(page: Page) -> str:

@@ -7,6 +7,7 @@ import zlib
 import pytest
 from paths import ROOT
 from playwright.sync_api import Page, expect
+from site_editor import replace_code
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
@@ -32,8 +33,7 @@ class Playground:
         self.page.get_by_role("button", name=name, exact=True).click()
 
     def write(self, code: str) -> None:
-        self.editor.press("ControlOrMeta+a")
-        self.page.keyboard.insert_text(code)
+        replace_code(self.editor, code)
 
     def share(self) -> str:
         self.click("Share")
