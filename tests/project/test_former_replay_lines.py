@@ -23,6 +23,7 @@ def test_each_property_recognizes_its_former_stages(lab):
             assert any(name in (stage.name, *stage.former_stages) for stage in stages), f"{title}, {name}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lab", FORMER_STAGES)
 def test_the_reference_solution_passes_a_replay_of_each_former_stage(lab, count):
     parts = reference(lab)

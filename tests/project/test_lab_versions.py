@@ -3,12 +3,13 @@
 import json
 import os
 import subprocess
+import sys
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from lab_digests import RECORD, conflicts, current_digests, digest, record_versions
 from paths import ROOT
+from requirements import require
 
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.specification import Lab, find_lab
@@ -21,17 +22,24 @@ def test_every_built_in_lab_has_a_version():
     assert sorted(VERSIONS) == sorted(path.parent.name for path in ROOT.glob("ds101/labs/lab[0-4][0-9]/lab.py"))
 
 
+@pytest.mark.slow
 def test_each_lab_has_the_trials_and_points_of_its_version():
     record = json.loads(RECORD.read_text(encoding="utf-8"))
     assert list(conflicts(record, VERSIONS, current_digests())) == []
     assert [lab for lab in VERSIONS if str(VERSIONS[lab]) not in record.get(lab, {})] == [], "Run `make versions`."
 
 
-@pytest.mark.parametrize("python", sorted(ROOT.glob(".venv-3.*/bin/python")), ids=lambda path: path.parts[-3])
-def test_the_digests_depend_on_neither_the_python_nor_the_hash_seed(python: Path, count):
+@pytest.mark.extended
+@pytest.mark.subprocess
+@pytest.mark.parametrize("version", ["3.11", "3.12", "3.13", "3.14", "3.15"])
+def test_the_digests_depend_on_neither_the_python_nor_the_hash_seed(version: str, count):
+    python = sys.executable
+    if not sys.version.startswith(f"{version}."):
+        require(f".venv-{version}")
+        python = str(ROOT / f".venv-{version}" / "bin" / "python")
     labs = ["lab01", "lab03", "lab12", *VERSIONS][: count(3, 3 + len(VERSIONS))]
     script = f"from lab_digests import *; print(*(digest(find_lab(lab), []) for lab in {labs}))"
-    settings = {"PYTHONPATH": f"{ROOT}{os.pathsep}{ROOT / 'tests/support'}", "PYTHONHASHSEED": python.parts[-3][-2:]}
+    settings = {"PYTHONPATH": f"{ROOT}{os.pathsep}{ROOT / 'tests/support'}", "PYTHONHASHSEED": version[-2:]}
     output = subprocess.run([python, "-Bc", script], env=os.environ | settings, capture_output=True, text=True)
     assert output.stdout.split() == [digest(find_lab(lab), []) for lab in labs], output.stderr
 

@@ -93,6 +93,7 @@ def violations(*arguments):
     return (result.headline for _, result in results(*arguments) if result.verdict is Verdict.BROKEN)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lab", NODE_LABS)
 def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):
     solution = [talkative(part, to_peers=lab not in WITH_BUDGET) for part in reference(lab)]
@@ -101,6 +102,7 @@ def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):
     assert Verdict.HOLDS in verdicts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "name", "title"),
     [
@@ -115,11 +117,13 @@ def test_a_constant_stream_of_unknown_messages_does_not_hide_a_bug(lab, name, ti
     assert any(violations(lab, solution, 25, title))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("technique", ACCEPTED, ids=repr)
 def test_a_standard_technique_is_accepted(technique, count):
     assert not list(violations(technique.lab, technique.parts(), count(4, None), technique.title))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("technique", RULED_OUT, ids=repr)
 def test_the_failure_for_an_excluded_technique_names_the_rule(technique):
     assert technique.rule in next(violations(technique.lab, technique.parts(), None, technique.title))

@@ -324,6 +324,7 @@ def test_text_from_a_solution_is_escaped_in_the_html_report() -> None:
     assert "&lt;script&gt;" in html
 
 
+@pytest.mark.cluster
 def test_an_unwritten_part_is_reported_only_once() -> None:
     def encode(message: str) -> bytes:
         raise NotYet
@@ -334,6 +335,7 @@ def test_an_unwritten_part_is_reported_only_once() -> None:
     assert len(text.splitlines()) == 5
 
 
+@pytest.mark.cluster
 def test_check_returns_the_points_and_prints_the_report(capsys: pytest.CaptureFixture[str]) -> None:
     def encode(message: str) -> bytes:
         return len(message.encode()).to_bytes(4, "big") + message.encode()

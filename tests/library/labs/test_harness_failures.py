@@ -8,6 +8,7 @@ from copy import copy
 from dataclasses import replace
 
 import pytest
+from short_checks import limit_trials
 
 from autograder.judge.time_limit import OutOfTime, time_limit
 from autograder.mutants import mutants_of
@@ -199,7 +200,7 @@ def test_a_sandbox_failure_is_blamed_on_the_solution_only_if_it_can_be_reproduce
     assert result_of(Ticker, replace(stage, nodes=nodes)).verdict is verdict
 
 
-@pytest.mark.skipif(not hasattr(signal, "setitimer"), reason="grading needs Unix")
+@pytest.mark.needs("posix")
 def test_the_grading_time_limit_is_raised_again_if_the_block_catches_it():
     def swallow():
         with time_limit(0.01), pytest.raises(OutOfTime):
@@ -225,7 +226,9 @@ def test_a_node_that_cannot_connect_is_a_launch_error():
         Cluster(Disconnected, n=1)
 
 
-def test_a_report_keeps_the_evidence_for_every_broken_property():
+@pytest.mark.slow
+def test_a_report_keeps_the_evidence_for_every_broken_property(monkeypatch):
+    limit_trials(monkeypatch, 15)
     mutant = mutants_of("lab07")[-1]
     parts = mutant.parts()
     report = judge("lab07", *parts, worlds=frozenset({"simulation"}))

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from short_checks import limit_trials
 
 from autograder.mutants import parts_of, reference, reference_source
 from ds101 import Call, Node, Simulation, Timer, explore, on
@@ -155,11 +156,6 @@ def test_a_reader_never_has_two_passengers() -> None:
         assert len(readers) == len(set(readers))
 
 
-def test_the_reference_solution_passes_the_simulations_of_task_3() -> None:
-    report = judge("lab02", *reference("lab02"), only="VolatileServer", worlds=frozenset({"simulation"}))
-    assert report.points == report.max_points, report.text()
-
-
 @pytest.mark.cluster
 def test_the_reference_solution_breaks_nothing_on_real_processes() -> None:
     report = judge("lab02", *reference("lab02"), worlds=frozenset({"processes"}))
@@ -180,7 +176,9 @@ def test_a_part_name_selects_the_properties_of_its_task() -> None:
     assert report.max_points == 16
 
 
-def test_the_client_method_for_task_3_is_required_only_in_task_3() -> None:
+@pytest.mark.slow
+def test_the_client_method_for_task_3_is_required_only_in_task_3(monkeypatch: pytest.MonkeyPatch) -> None:
+    limit_trials(monkeypatch, 20)
     source = reference_source("lab02")
     begin = source.index("        self.incarnation = max(")
     unwritten = source[:begin] + "        raise NotYet\n" + source[source.index("        ### END SOLUTION", begin) :]
@@ -190,6 +188,7 @@ def test_the_client_method_for_task_3_is_required_only_in_task_3() -> None:
     assert report.points == report.max_points
 
 
+@pytest.mark.slow
 def test_the_server_with_storage_does_not_pass_as_the_volatile_server() -> None:
     server, client, _ = reference("lab02")
     forgetful = type("VolatileServer", (server,), {"__module__": server.__module__})

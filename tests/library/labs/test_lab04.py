@@ -64,6 +64,7 @@ def test_the_monitor_counts_the_retries_that_the_budget_pays_for():
     assert (len(list(run.sent(Failed))), len(list(run.sent(Response)))) == (3, 0)
 
 
+@pytest.mark.slow
 def test_the_pictures_name_what_they_compare():
     assert "With health checks" in repr(dead_backend())
     assert "LeastLoaded" in repr(throughput([Balancer, LeastLoaded], rates=(20,)))

@@ -44,6 +44,7 @@ HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIV
 # The reference solution, and a solution that does nothing
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("world", ["orders", pytest.param("processes", marks=pytest.mark.cluster)])
 def test_the_reference_solution_passes_in_each_runtime(world: str) -> None:
     report = judge("lab05", *reference("lab05"), worlds=frozenset({world}))
@@ -52,6 +53,7 @@ def test_the_reference_solution_passes_in_each_runtime(world: str) -> None:
     assert held == {prop.title for prop in report.asked} - unchecked, report.text()
 
 
+@pytest.mark.slow
 def test_a_node_that_does_nothing_earns_no_points() -> None:
     (silent,) = (mutant for mutant in mutants_of("lab05") if mutant.name == "does nothing")
     report = judge("lab05", silent.parts()[-1], worlds=frozenset({"simulation"}))
@@ -59,11 +61,13 @@ def test_a_node_that_does_nothing_earns_no_points() -> None:
     assert "every post everywhere" in report.broken
 
 
+@pytest.mark.slow
 def test_task_1_can_be_checked_without_the_other_tasks() -> None:
     report = judge("lab05", LamportClock, worlds=frozenset({"orders"}))
     assert (report.points, report.max_points) == (4, 4)
 
 
+@pytest.mark.slow
 def test_relation_may_return_a_string_enum() -> None:
     word = Enum("word", [(name.upper(), name) for name in RELATIONS], type=str)
     solution = partial(lambda a, b: word(relation(a, b)))
@@ -72,6 +76,7 @@ def test_relation_may_return_a_string_enum() -> None:
     assert report.points == report.max_points, report.text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("clock", CLOCKS)
 def test_a_clock_may_use_any_representation(clock: type) -> None:
     report = judge("lab05", clock, worlds=frozenset({"orders"}))
@@ -323,6 +328,7 @@ def test_eventual_delivery_is_inconclusive_while_messages_are_in_flight() -> Non
     assert eventual_delivery.check(done).verdict is BROKEN
 
 
+@pytest.mark.slow
 def test_editing_the_screen_afterward_does_not_hide_a_violation() -> None:
     class CausalBroadcast(Room):
         def say(self, text: str) -> None:
@@ -383,6 +389,7 @@ def test_a_counterexample_has_no_irrelevant_steps() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_an_infinite_loop_is_reported() -> None:
     class CausalBroadcast(Room):
         def say(self, text: str) -> None:

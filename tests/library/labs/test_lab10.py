@@ -54,6 +54,7 @@ def replaced_by(*operations):
     return {value: [write.request.value for write in writes] for (_, value), writes in writes_by_value.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("parts", [REFERENCE, ALTERNATIVE], ids=["reference", "alternative"])
 @pytest.mark.parametrize("store", STAGES)
 def test_a_correct_solution_satisfies_every_property_in_simulation(parts, store):
@@ -67,6 +68,7 @@ def test_a_correct_solution_satisfies_every_property_in_simulation(parts, store)
     assert held == titles
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", STAGES)
 def test_the_seed_determines_the_trials_and_each_one_can_be_replayed(store):
     for stage in STAGES[store]:

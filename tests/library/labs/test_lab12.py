@@ -66,6 +66,7 @@ def lead(builder: TraceBuilder, leader: str, term: int, since: float, until: flo
 # Correct solutions in each runtime
 
 
+@pytest.mark.slow
 def test_model_checking_of_the_reference_solution_is_exhaustive() -> None:
     report = judge("lab12", *reference("lab12"), worlds=frozenset({"orders"}))
     assert not report.broken, report.text()
@@ -74,6 +75,7 @@ def test_model_checking_of_the_reference_solution_is_exhaustive() -> None:
         assert not looked or looked.count("all ") == looked.count("states"), looked
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("name", correct_solutions("lab12"))
 def test_correct_solutions_pass_generated_trials(name: str, count: Callable[[int, int], int]) -> None:
@@ -93,6 +95,7 @@ def test_the_reference_solution_breaks_nothing_on_five_real_processes() -> None:
     assert not report.broken, report.text()
 
 
+@pytest.mark.slow
 def test_a_counterexample_hides_the_direction_of_the_test_peers() -> None:
     (mutant,) = (mutant for mutant in mutants_of("lab12") if mutant.name == "steps down without a timer")
     text = judge("lab12", *mutant.parts(), only="election timeout", worlds=frozenset({"simulation"})).text()

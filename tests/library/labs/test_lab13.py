@@ -277,6 +277,7 @@ def test_state_size_is_measured_over_a_whole_compaction_cycle() -> None:
     assert [measured(late, requests=400) for late in (1270, 1280)] == [INCONCLUSIVE, BROKEN]
 
 
+@pytest.mark.slow
 def test_ask_finds_the_leader_or_raises_if_there_is_none() -> None:
     with Simulation(reference("lab13")[2], n=3, seed=1) as world:
         leader = ask(world, Request("ada", 1, "C12", "ada"))

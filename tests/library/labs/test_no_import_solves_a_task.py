@@ -35,7 +35,7 @@ METHODS = {"Decoder": {"feed"}, "LamportClock": {"tick", "receive"}, "VectorCloc
 TRIALS = 6
 IN_MEMORY = frozenset({"orders", "simulation"})
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.extended]
 
 
 @cache

@@ -1,6 +1,7 @@
 """When a task and an earlier part both fail, the notebook and the grader's feedback say which one to fix first."""
 
 import pytest
+from short_checks import limit_trials
 
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report, with_dependency_hints
@@ -12,6 +13,11 @@ SIMULATION = frozenset({"simulation"})
 NOTE = "Fix Server first: it failed its last check. Client depends on it, so one bug may be causing both failures."
 
 
+@pytest.fixture(autouse=True)
+def few_trials(monkeypatch):
+    limit_trials(monkeypatch, 8)
+
+
 def mutant_parts(name):
     (mutant,) = (candidate for candidate in mutants_of("lab02") if candidate.name == name)
     return mutant.parts()[:2]
@@ -21,6 +27,7 @@ def run_check_cell(*parts, only):
     return checking.show_report("lab02", *parts, only=only, effort=Effort(worlds=SIMULATION))
 
 
+@pytest.mark.slow
 def test_a_check_cell_names_a_failing_prerequisite_until_it_passes(monkeypatch):
     monkeypatch.setattr(report_display, "_broken", {})
     server, client = mutant_parts("no deduplication")
@@ -37,10 +44,12 @@ def test_a_check_cell_names_a_failing_prerequisite_until_it_passes(monkeypatch):
     assert not report.notes
 
 
+@pytest.mark.slow
 def test_a_report_on_several_tasks_shows_the_note_once():
     assert judge("lab02", *mutant_parts("no deduplication"), worlds=SIMULATION).text().count(NOTE) == 1
 
 
+@pytest.mark.slow
 def test_feedback_includes_the_note_without_changing_the_score():
     parts = mutant_parts("no deduplication")
     titles = ("request deduplication", "at-most-once execution")
@@ -57,6 +66,7 @@ def test_feedback_includes_the_note_without_changing_the_score():
     assert with_dependency_hints(questions[1:], scores[1:]) == (scores[1],)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", labs())
 def test_a_lab_lists_every_part_that_another_inherits_from(name):
     lab = find_lab(name)

@@ -58,6 +58,7 @@ def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
 # Correct solutions
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*STICKY, "OPTIMIZED_REPLICATION", "EXTRA_MESSAGES"])
 def test_lab13_accepts_an_extension_among_test_peers(name: str, count: Callable[[int, int], int]) -> None:
     parts = parts_with("lab13", getattr(lab13, name))
@@ -82,6 +83,7 @@ def test_a_node_whose_timer_is_expired_takes_over_despite_leader_stickiness(name
             assert ask(world, Request("ada", number, "x")) == node
 
 
+@pytest.mark.slow
 def test_a_node_that_assumes_a_leader_when_it_starts_can_be_measured() -> None:
     trial = next(GROWTH.trials(Random(1), 1))
     run = GROWTH.run(nodes_for(GROWTH, parts_with("lab13", lab13.PRE_VOTE_WITH_CLOCK)), trial)
@@ -96,6 +98,7 @@ class Candidate(Candidate):
 """
 
 
+@pytest.mark.slow
 def test_check_quorum_with_a_clock_gets_full_points_in_lab12_although_the_model_checker_has_none() -> None:
     report = judge("lab12", parts_with("lab12", after_task("candidate", READS_CLOCK))["Candidate"])
     assert [result.verdict for result in report.findings.values()] == [Verdict.HOLDS]
@@ -112,6 +115,7 @@ class Leader(Leader):
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stage", [LEADER, STORE_TAKEOVER], ids=["rivals", "supporters"])
 def test_the_test_peers_survive_misdirected_messages_with_odd_values(stage: Any) -> None:
     parts = parts_with("lab13", after_task("leader", MISDIRECTED))
@@ -129,6 +133,7 @@ NO_TIMER_AFTER_LEADING = {'            if self.role == "leader":\n              
 REFUSES_EQUAL_LOGS = {"theirs >= (self.entries": "theirs > (self.entries"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "edits", "name"),
     [
@@ -188,6 +193,7 @@ class Leader(Leader):
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "edits", "name", "rule"),
     [

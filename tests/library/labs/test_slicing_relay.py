@@ -1,7 +1,6 @@
 """The relay that lab01's checks put between a solution and its peer."""
 
 import socket
-import sys
 from contextlib import ExitStack
 
 import pytest
@@ -22,7 +21,7 @@ def read_to_end(connection):
     return list(iter(lambda: connection.recv(100), b""))
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="Only Linux reports when a slice has been read.")
+@pytest.mark.needs("linux")  # Only Linux reports when a slice has been read.
 def test_each_slice_arrives_as_a_separate_read_in_both_directions(listener):
     with sliced_client(listener.getsockname(), 2, 0) as client:
         with listener.accept()[0] as served:

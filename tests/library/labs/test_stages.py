@@ -243,6 +243,7 @@ def test_a_silent_node_breaks_liveness_and_leaves_unexercised_properties_inconcl
     assert results["never twice"].headline == "Nothing was sent."
 
 
+@pytest.mark.slow
 def test_a_crash_breaks_every_property_and_names_the_line():
     for result in results_of(Crashing, effort=IN_MEMORY).values():
         assert result.verdict is Verdict.BROKEN
@@ -259,6 +260,7 @@ def test_an_unwritten_method_is_reported_as_the_next_step():
         assert "It happened in" not in result.headline
 
 
+@pytest.mark.slow
 def test_a_stuck_handler_is_stopped_and_reported_once():
     results = results_of(Looping, effort=IN_MEMORY)
     assert len({result.headline for result in results.values()}) == 1
@@ -268,6 +270,7 @@ def test_a_stuck_handler_is_stopped_and_reported_once():
         assert result.hint == LOOP_HINT
 
 
+@pytest.mark.slow
 def test_the_watchdog_interrupts_only_handlers():
     with handler_timeout(timeout=0.3):
         threading.Event().wait(1.0)
@@ -275,6 +278,7 @@ def test_the_watchdog_interrupts_only_handlers():
         Looping.persist(None)  # type: ignore[arg-type]
 
 
+@pytest.mark.slow
 def test_a_message_flood_is_stopped_and_reported():
     results = results_of(Flooding, effort=IN_MEMORY)
     assert verdicts(results)[0] is Verdict.BROKEN
@@ -297,8 +301,9 @@ def test_a_class_that_is_not_a_node_is_reported():
 
 @pytest.mark.cluster
 def test_a_missed_deadline_on_real_processes_counts_only_if_the_probe_was_on_time(monkeypatch):
+    patient = replace(REAL, slack=60.0)  # The probe is on time however busy this machine is.
     only_real = Property(
-        "lab98", "liveness", "", 2, "", ("Metronome",), keeps_beating, {"worlds": (REAL,), "live": True}
+        "lab98", "liveness", "", 2, "", ("Metronome",), keeps_beating, {"worlds": (patient,), "live": True}
     )
     assert results_of(Silent, [only_real])["liveness"].verdict is Verdict.BROKEN
     monkeypatch.setattr(JitterProbe, "within_slack", property(lambda self: False))
@@ -373,6 +378,7 @@ def test_every_trial_on_real_processes_is_checked():
     assert (results.verdict, results.looked) == (Verdict.HOLDS, "3 runs (two processes)")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("base", "verdict"), [(Metronome, Verdict.HOLDS), (Forgetful, Verdict.BROKEN)])
 def test_the_simulation_decides_a_property_if_a_random_draw_stops_the_model_checker(base, verdict):
     class Drawing(base):

@@ -123,6 +123,7 @@ def test_an_error_ends_only_its_cell_and_is_reported(statement, error, tmp_path)
     assert "mine.ipynb (cell 2)" in message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("statement", ["while True: pass", "__import__('time').sleep(1000)"])
 def test_a_statement_that_does_not_end_is_interrupted(statement, tmp_path, monkeypatch):
     monkeypatch.setattr(statement_timeout, "STATEMENT_TIMEOUT", 1.0)
@@ -150,6 +151,7 @@ def test_a_script_may_have_a_byte_order_mark_and_windows_line_endings(tmp_path):
         load(script_with(tmp_path, source, "utf-16"))
 
 
+@pytest.mark.cluster
 def test_a_task_is_checked_with_the_definitions_at_its_check_cell(tmp_path, capsys):
     later = "def header(size):\n    return b''"
     path = notebook_with(tmp_path, CORRECT_ENCODE, "check('lab01', encode)", later, graded={2})
@@ -160,12 +162,14 @@ def test_a_task_is_checked_with_the_definitions_at_its_check_cell(tmp_path, caps
 
 
 @pytest.mark.parametrize("graded", [(), {3}])
+@pytest.mark.cluster
 def test_a_check_of_an_earlier_attempt_does_not_count(graded, tmp_path):
     attempt = "from ds101.labs import check\ndef encode(message): return b''\nprint(check('lab01', encode))"
     path = notebook_with(tmp_path, attempt, CORRECT_ENCODE, "check('lab01', encode)", graded=graded)
     assert check_file("lab01", path, "", Effort())
 
 
+@pytest.mark.cluster
 def test_a_task_that_is_lost_to_an_error_fails_the_command(tmp_path, capsys):
     assert not check_file("lab01", notebook_with(tmp_path, CORRECT_ENCODE, "class Decoder(:"), "", Effort())
     assert "(cell 2), line 1 is not valid Python" in capsys.readouterr().err
@@ -181,6 +185,7 @@ LINES = st.sampled_from(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(LINES | st.text(" %!?=x(#", max_size=6), max_size=6))
 def test_parsing_a_cell_ends_and_never_alters_valid_python(lines):
     source = "\n".join(["pass", *lines])
