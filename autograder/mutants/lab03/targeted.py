@@ -75,6 +75,7 @@ TARGETED = [
         {"(incarnation + 1 if suspected else incarnation, False)": "(incarnation, suspected)"},
         REFUTATION,
     ),
+    mutant("one number: every probe uses it", {"Ping(self.id, self.number, ": "Ping(self.id, 1, "}, PROBES),
     again("trusted Ping", PROBES),
     again("no recovery", INDIRECT),
     again("all helpers", COMPLEXITY, PROBING),

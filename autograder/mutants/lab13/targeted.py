@@ -7,6 +7,7 @@ from functools import partial
 from autograder.mutants import listed, retargeted
 from autograder.mutants.lab13 import (
     AVAILABILITY,
+    BOUNDED_STATE,
     CATCH_UP,
     COMMIT_RULE,
     ELECTION_SAFETY,
@@ -21,6 +22,7 @@ again = partial(retargeted, "lab13")
 ACKNOWLEDGE = "self.send(leader, AppendReply(self.term, success, end if success else self.entries.last_index))"
 SEND_ENTRIES = "self.send(peer, AppendEntries(self.term, self.committed, index, term, entries))"
 NEXT_HEARTBEAT = "self.set_timer(HeartbeatDue(), after=self.HEARTBEAT_INTERVAL)"
+APPLY = "self.applied += 1\n"
 NO_REPLY = {"self.send(client, Reply(value))": "pass"}
 USURP = {
     ACKNOWLEDGE: (
@@ -82,6 +84,11 @@ TARGETED = [
         COMMIT_RULE,
     ),
     # The store
+    mutant(
+        "growing list: every applied index is remembered, which is faster to simulate than a growing log",
+        {APPLY: f"{APPLY}            vars(self).setdefault('seen', []).append(self.applied)\n"},
+        BOUNDED_STATE,
+    ),
     mutant("silent leader: among test peers, no client gets a reply", NO_REPLY, AVAILABILITY, CATCH_UP),
     mutant("silent cluster: no client gets a reply", NO_REPLY, AVAILABILITY),
     mutant(
