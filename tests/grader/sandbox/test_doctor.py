@@ -18,6 +18,7 @@ from ds101.processes.capacity import Capacity
 GIB = 1 << 30
 
 
+@pytest.mark.subprocess
 def test_every_finding_ends_with_a_period_or_a_command():
     findings = list(doctor.report())
     assert len(findings) > 7
@@ -70,6 +71,7 @@ def test_the_advice_matches_the_cause(
     assert unexpected not in reason
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize(
     ("workers_started", "unit", "is_delegated"),
     [(False, "run-r1.scope", True), (True, "run-r1.scope", True), (False, "terminal.scope", False)],

@@ -12,6 +12,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from multiprocessing import get_context
 from pathlib import Path
@@ -26,11 +27,16 @@ from paths import ROOT
 
 from autograder.jobs import Isolation, Job, Limits, Question
 from autograder.judge.notebook import execute
-from autograder.sandbox.notebook_runner import ExecutedNotebook, run_notebook
+from autograder.sandbox.client import Client
+from autograder.sandbox.notebook_runner import ExecutedNotebook, KernelRun, run_notebook
 
 LAB = "lab01-framing"
 DEFAULT_LIMITS = Limits()
-QUICK = Limits(cell=3)  # for cells that never end
+SHORT = Limits(cell=0.1)
+# This sends the message for which the fixture `timer` waits.
+START_TIMER = "k = get_ipython().kernel; k.session.send(k.iopub_socket, 'start_timer', {}, parent=k.get_parent())"
+ENDLESS = f"import time; {START_TIMER}; time.sleep(3600)"
+GENEROUS_TIMEOUT = 60  # seconds
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.notebook, pytest.mark.usefixtures("bubblewrap")]
 
@@ -43,6 +49,31 @@ def check_for_leaks(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         yield
         assert os.listdir(parent) == []
     assert not [child for child in psutil.Process().children(recursive=True) if child.name() == "bwrap"]
+
+
+@pytest.fixture
+def timer(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Count a cell's time from when it runs `START_TIMER`, and give other cells a generous timeout.
+
+    Otherwise, a busy machine could use up a short limit in the wrong cell, or before the kernel can be interrupted.
+    """
+    enforce_time, process_message = KernelRun._enforce_time, Client.process_message
+    started: dict[int, asyncio.Event] = {}  # by cell number
+
+    async def enforce_time_once_started(run: KernelRun, number: int) -> None:
+        started[number] = asyncio.Event()
+        with suppress(TimeoutError):
+            await asyncio.wait_for(started[number].wait(), GENEROUS_TIMEOUT)
+        await enforce_time(run, number)
+
+    def notice_start(client: Client, message: dict[str, Any], cell: Any, index: int) -> Any:
+        if message["msg_type"] == "start_timer":
+            started[index + 1].set()
+            return None
+        return process_message(client, message, cell, index)
+
+    monkeypatch.setattr(KernelRun, "_enforce_time", enforce_time_once_started)
+    monkeypatch.setattr(Client, "process_message", notice_start)
 
 
 def notebook_of(*cells: str) -> bytes:
@@ -88,16 +119,18 @@ open("data/new.csv", "w").close()
     assert not list(Path("/tmp").glob("ds101-box-evil"))
 
 
+@pytest.mark.usefixtures("timer")
 def test_an_endless_cell_is_interrupted_and_the_next_ones_run():
-    executed = run("while True: pass", "print(2)", limits=QUICK)
+    executed = run(f"{START_TIMER}\nwhile True: pass", "print(2)", limits=SHORT)
     assert [output_of(executed, 1), output_of(executed, 2)] == ["KeyboardInterrupt", "2\n"]
-    assert executed.notes == ("Cell 1 timed out after 3 s and was interrupted.",)
+    assert executed.notes == ("Cell 1 timed out after 0.1 s and was interrupted.",)
 
 
-IGNORES_INTERRUPTS = """
+IGNORES_INTERRUPTS = f"""
 import time
 while True:
     try:
+        {START_TIMER}
         while True:
             time.sleep(0.01)
     except BaseException:
@@ -105,12 +138,13 @@ while True:
 """
 
 
+@pytest.mark.usefixtures("timer")
 def test_the_kernel_is_killed_if_a_cell_ignores_the_interrupt(monkeypatch):
     monkeypatch.setattr("autograder.sandbox.notebook_runner.GRACE", 1.0)
-    executed = run("print(1)", IGNORES_INTERRUPTS, "print(3)", limits=QUICK)
+    executed = run("print(1)", IGNORES_INTERRUPTS, "print(3)", limits=SHORT)
     assert [output_of(executed, 1), output_of(executed, 3)] == ["1\n", ""]
     assert executed.notes[1] == (
-        "The kernel died in cell 2, which timed out after 3 s and ignored the interrupt. "
+        "The kernel died in cell 2, which timed out after 0.1 s and ignored the interrupt. "
         "The remaining cells were not run."
     )
 
@@ -120,8 +154,9 @@ def test_a_kernel_that_exits_on_startup_is_reported_with_its_exit_status(monkeyp
     assert run("1").notes == ("No cells were run, because the kernel did not start (it exited with status 3).",)
 
 
+@pytest.mark.usefixtures("timer")
 def test_the_whole_notebook_has_a_time_limit():
-    executed = run("import time; time.sleep(60)", "print(2)", limits=Limits(cell=60, notebook=2))
+    executed = run(ENDLESS, "print(2)", limits=Limits(cell=60, notebook=2))
     assert output_of(executed, 2) == ""
     assert "exceeded the notebook's time limit of 2 s" in executed.notes[0]
 
@@ -140,16 +175,18 @@ def test_a_dead_kernel_is_reported_with_the_cause(cell, reason):
     assert executed.notes == (f"The kernel died in cell 2, which {reason}. The remaining cells were not run.",)
 
 
+@pytest.mark.usefixtures("timer")
 def test_a_timeout_or_an_external_kill_suggests_an_overloaded_machine():
     assert run("import os; os.kill(os.getpid(), 9)").overloaded
-    assert run("import time; time.sleep(60)", limits=Limits(cell=1)).overloaded
-    assert run("import time; time.sleep(60)", limits=Limits(notebook=1)).overloaded
+    assert run(ENDLESS, limits=SHORT).overloaded
+    assert run(ENDLESS, limits=Limits(notebook=1)).overloaded
     assert not run("import os; os._exit(3)").overloaded
 
 
+@pytest.mark.usefixtures("timer")
 def test_a_job_is_flagged_for_retry_only_if_a_question_was_not_graded():
     question = Question("check", "lab01", ("encode",), 4.0, 1, 1)
-    late = Job("ada", LAB, notebook_of("import time; time.sleep(60)"), (), (question,), Limits(cell=1))
+    late = Job("ada", LAB, notebook_of(ENDLESS), (), (question,), SHORT)
     assert execute(late).overloaded
     assert not execute(replace(late, questions=())).overloaded
 
@@ -174,6 +211,8 @@ def test_sys_exit_is_treated_like_any_other_exception():
     assert output_of(executed, 2) == "2\n"
 
 
+@pytest.mark.extended
+@pytest.mark.usefixtures("timer")
 @pytest.mark.parametrize("cell", [
     "for _ in range(100_000): print('x' * 1000)",
     "print('x' * 100_000_000)",
@@ -185,10 +224,10 @@ def test_sys_exit_is_treated_like_any_other_exception():
 ])  # fmt: skip
 def test_excessive_output_is_truncated_as_it_arrives(cell):
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    executed = run(cell, "print(2)", limits=QUICK)
-    assert len(json.dumps(executed.notebook.cells[0].outputs)) <= QUICK.output + 1000
+    executed = run(f"{START_TIMER}\n{cell}", "print(2)", limits=Limits(cell=3))
+    assert len(json.dumps(executed.notebook.cells[0].outputs)) <= DEFAULT_LIMITS.output + 1000
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 600 << 10
-    assert executed.notes or output_of(executed, 1) == "" or len(output_of(executed, 1)) < QUICK.output
+    assert executed.notes or output_of(executed, 1) == "" or len(output_of(executed, 1)) < DEFAULT_LIMITS.output
     # On a busy machine, the interrupt may take so long that the kernel is killed.
     assert output_of(executed, 2) == "2\n" or "The remaining cells were not run" in executed.notes[-1]
 
@@ -209,6 +248,7 @@ for kind, content in (("display_data", {"data": 3}), ("stream", {"text": {}}), (
 """
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("cell", [
     FORGED,
     FORGED + "kernel.iopub_socket.send_multipart([b'x', b'y'])",
@@ -217,7 +257,9 @@ for kind, content in (("display_data", {"data": 3}), ("stream", {"text": {}}), (
     "get_ipython().kernel.shell_stream.close()",
     "raise Exception('x' * 20_000_000)",
 ])  # fmt: skip
-def test_forged_kernel_messages_do_not_crash_the_runner(cell):
+def test_forged_kernel_messages_do_not_crash_the_runner(cell, monkeypatch):
+    """The limits only end the wait for a kernel that no longer replies, so the outcome does not depend on them."""
+    monkeypatch.setattr("autograder.sandbox.notebook_runner.GRACE", 1.0)
     run(cell, "print(2)", limits=Limits(cell=2, notebook=10))
 
 
@@ -288,6 +330,7 @@ print("found", tried, os.listdir(), os.environ.get("DS101_GRADING"))
 """
 
 
+@pytest.mark.extended
 def test_stock_nbgrader_runs_submissions_in_the_sandbox(tmp_path):
     shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
     source = tmp_path / "solutions" / LAB

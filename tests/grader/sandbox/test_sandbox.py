@@ -18,13 +18,14 @@ from typing import Any
 import psutil
 import pytest
 from paths import ROOT
+from requirements import require
 from survivors import eventually
 
 from autograder.inside.bpf import ARCHITECTURES
 from autograder.jobs import Limits
 from autograder.sandbox import NoSandbox, Sandboxed, folders, launch, probe, seccomp, start, unavailable_reason
 from autograder.sandbox.folders import Folder
-from autograder.sandbox.identity import STUDENT, Identity, identities
+from autograder.sandbox.identity import STUDENT, Identity
 from autograder.sandbox.start_barrier import WAIT, kill_orphans
 
 MEBI = 1 << 20
@@ -51,16 +52,19 @@ def inside(code: str, **settings: Any) -> Outcome:
     return Outcome(output, program.process.wait(), program.kill_reason, watchdog.peak.memory)
 
 
-@pytest.fixture(params=["its own user", "a user namespace"])
+@pytest.fixture(
+    params=[
+        pytest.param("its own user", marks=pytest.mark.extended),
+        "a user namespace",
+    ]
+)
 def user_mode(request: pytest.FixtureRequest, bubblewrap: None, monkeypatch: pytest.MonkeyPatch) -> str:
     """Run the test with each of the two kinds of sandbox user."""
     if request.param == "a user namespace":
-        user = Identity(STUDENT, own=False)
-        if probe._probe_error(user):
-            pytest.skip("user namespaces are forbidden here")
-        monkeypatch.setattr(launch, "choose_identity", lambda: user)
-    elif not next(identities()).own:
-        pytest.skip("only root gives a sandbox a user of its own")
+        require("user namespaces")
+        monkeypatch.setattr(launch, "choose_identity", lambda: Identity(STUDENT, own=False))
+    else:
+        require("a user for each sandbox")
     return str(request.param)
 
 
@@ -91,6 +95,8 @@ def test_the_hosts_files_cannot_be_read(user_mode, tmp_path):
         Path("/etc/hostname"), Path("/etc/machine-id"), Path("/sys"), Path("/home"),
         Path(f"/proc/{os.getpid()}/environ"), Path("/dev/mem"), Path("/dev/kmsg"),
     ]  # fmt: skip
+    # If Python is installed below /home or /var, the sandbox has empty folders that lead to it.
+    secrets = [path for path in secrets if path not in {*Path(sys.prefix).parents, *Path(sys.base_prefix).parents}]
     answers = read(secrets, readable=[(ROOT / "ds101", "/course/ds101")])
     assert answers == ["FileNotFoundError"] * len(secrets)
 
@@ -208,12 +214,13 @@ import os, time
 for number in range(500):
     try:
         if os.fork() == 0:
-            time.sleep(3)
+            time.sleep(60)
             os._exit(0)
     except OSError:
         break
 print(number)
-time.sleep(1)
+if number >= 30:
+    time.sleep(60)  # Wait for the watchdog.
 """
     outcome = inside(code, limits=Limits(processes=30))
     if user_mode == "its own user" or Identity(STUDENT, own=False).counted_separately:
@@ -228,11 +235,12 @@ def test_ten_thousand_threads_stay_within_their_limit(user_mode):
 import threading, time
 for number in range(10_000):
     try:
-        threading.Thread(target=time.sleep, args=(2,), daemon=True).start()
+        threading.Thread(target=time.sleep, args=(60,), daemon=True).start()
     except RuntimeError:
         break
 print(number, flush=True)
-time.sleep(0.5)
+if number >= 30:
+    time.sleep(60)  # Wait for the watchdog.
 """
     outcome = inside(code, limits=Limits(processes=30))
     assert outcome.kill_reason == "started more than 30 processes and threads" or int(outcome.output) < 30
@@ -257,6 +265,7 @@ time.sleep(60)
 """
 
 
+@pytest.mark.realtime  # The overshoot depends on how soon the watchdog runs.
 @pytest.mark.sandbox
 def test_memory_of_several_processes_is_summed(user_mode):
     outcome = inside(MULTIPROCESS_ALLOCATION, limits=Limits(memory=600 * MEBI))
@@ -287,7 +296,7 @@ HIDDEN = {
 
 
 @pytest.mark.sandbox
-@pytest.mark.skipif(not seccomp.program(), reason="there is no filter for this machine")
+@pytest.mark.needs("seccomp")
 @pytest.mark.parametrize("how", HIDDEN)
 def test_memory_that_is_charged_to_no_process_cannot_be_allocated(user_mode, how):
     assert inside(HIDDEN[how]).status == 1
@@ -315,6 +324,7 @@ def test_file_size_and_total_folder_size_are_limited(user_mode, tmp_path):
     outcome = inside("open('x', 'wb').write(bytes(30 << 20))", folder=folder, limits=Limits(file=20 * MEBI))
     assert "File too large" in outcome.output
     many_files = "import time\nfor name in range(300): open(f'{name}', 'wb').write(bytes(1 << 20)); time.sleep(0.01)"
+    many_files += "\ntime.sleep(60)"  # Wait for the watchdog.
     assert (
         inside(many_files, folder=folder, limits=Limits(disk=50 * MEBI)).kill_reason
         == "wrote more than 50 MiB of files"
@@ -436,7 +446,7 @@ caller.send(" ".join(os.listdir("/proc/self/fd")).encode())
 
 
 @pytest.mark.sandbox
-@pytest.mark.skipif(not seccomp.program(), reason="there is no filter for this machine")
+@pytest.mark.needs("seccomp")
 def test_the_kernel_refuses_the_calls_that_the_filter_forbids(user_mode):
     column = list(ARCHITECTURES).index(os.uname().machine)
     calls = {name: both[column] for name, both in seccomp.FORBIDDEN.items() if both[column] is not None}
@@ -469,7 +479,7 @@ def test_no_program_starts_without_bubblewrap(fresh_probe, monkeypatch):
         start(["true"])
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="bubblewrap is for Linux")
+@pytest.mark.subprocess
 def test_forbidden_namespaces_are_reported_with_a_fix(fresh_probe, monkeypatch, tmp_path):
     fake = tmp_path / "bwrap"
     fake.write_text("#!/bin/sh\necho 'bwrap: No permissions to create new namespace' >&2\nexit 1\n")
@@ -490,15 +500,17 @@ def weakly_isolated(request: pytest.FixtureRequest) -> Callable[..., Outcome]:
     return lambda code, **settings: inside(code, isolation=request.param, **settings)
 
 
+@pytest.mark.subprocess
 def test_weaker_isolation_still_enforces_limits(weakly_isolated):
     limits = Limits(memory=600 * MEBI, processes=30, file=20 * MEBI)
     assert "MemoryError" in weakly_isolated("bytearray(4 << 30)", limits=limits).output
     assert weakly_isolated(MULTIPROCESS_ALLOCATION, limits=limits).kill_reason == "used more than 600 MiB of memory"
     assert "File too large" in weakly_isolated("open('x', 'wb').write(bytes(30 << 20))", limits=limits).output
-    sleeping = "import os, time\nfor _ in range(60):\n  if os.fork() == 0: time.sleep(9); os._exit(0)\ntime.sleep(9)"
+    sleeping = "import os, time\nfor _ in range(60):\n  if os.fork() == 0: time.sleep(60); os._exit(0)\ntime.sleep(60)"
     assert weakly_isolated(sleeping, limits=limits).kill_reason == "started more than 30 processes and threads"
 
 
+@pytest.mark.subprocess
 def test_weaker_isolation_provides_the_given_paths_and_cleans_up(weakly_isolated, monkeypatch):
     monkeypatch.setenv("DS101_SECRET", "seed")
     code = "import ds101, os; print(ds101.__file__, os.getcwd(), os.environ)"
@@ -511,6 +523,7 @@ def test_weaker_isolation_provides_the_given_paths_and_cleans_up(weakly_isolated
     assert not Path(folder).exists()
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize("rest", ["", "; import time; time.sleep(60)"])
 def test_weaker_isolation_kills_a_detached_child(rest):
     code = DETACHED.format(seconds := f"79.{os.getpid()}", rest)

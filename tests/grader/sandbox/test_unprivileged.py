@@ -14,7 +14,6 @@ from grading_course import wait_for
 from autograder.jobs import Limits
 from autograder.sandbox import NoSandbox, Sandboxed, start
 
-as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can switch to another user")
 DAEMON = "(env -i setsid sleep 600 >/dev/null &); id -u"
 
 
@@ -32,7 +31,8 @@ def processes_of(user: int) -> list[psutil.Process]:
     return [process for process in psutil.process_iter(["uids"]) if user in (process.info["uids"] or ())]
 
 
-@as_root
+@pytest.mark.extended
+@pytest.mark.needs("root")
 def test_a_program_has_no_privileges_and_cannot_touch_private_files(tmp_path: Path) -> None:
     (secret := tmp_path / "secret").write_text("confidential")
     script = f"cat {secret}; echo changed > {secret}; kill -0 $PPID && echo signaled; id -u; id -G"
@@ -42,13 +42,15 @@ def test_a_program_has_no_privileges_and_cannot_touch_private_files(tmp_path: Pa
     assert secret.read_text() == "confidential"
 
 
-@as_root
+@pytest.mark.extended
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("writable", [True, False])
 def test_the_home_folder_is_writable_only_on_request(writable: bool) -> None:
     assert output('touch "$HOME/file" && echo written', writable_tmp=writable) == ["written"] * writable
 
 
-@as_root
+@pytest.mark.extended
+@pytest.mark.needs("root")
 def test_a_daemon_ends_when_its_program_exits() -> None:
     with shell(f"{DAEMON}; exit 7") as program:
         user = int(program.process.stdout.readline())
@@ -56,7 +58,8 @@ def test_a_daemon_ends_when_its_program_exits() -> None:
         assert not processes_of(user)
 
 
-@as_root
+@pytest.mark.extended
+@pytest.mark.needs("root")
 def test_a_program_that_keeps_replacing_its_process_is_killed() -> None:
     with shell(f"hop() {{ hop & }}; (hop); {DAEMON}; sleep 600", limits=Limits(processes=200)) as program:
         user = int(program.process.stdout.readline())
@@ -64,7 +67,8 @@ def test_a_program_that_keeps_replacing_its_process_is_killed() -> None:
     assert not processes_of(user)
 
 
-@as_root
+@pytest.mark.extended
+@pytest.mark.needs("root")
 def test_all_processes_end_when_the_grader_is_killed() -> None:
     script = f"from autograder.sandbox import start; start(['sh', '-c', '{DAEMON}; sleep 600'], isolation='user', "
     script += "stdout=None).process.wait()"
