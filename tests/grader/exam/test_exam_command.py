@@ -99,6 +99,7 @@ def test_the_default_seed_is_random_and_only_the_key_reveals_it():
     assert "could guess" in run("-n", 1, "--seed", "2027", *QUICK).output
 
 
+@pytest.mark.slow
 def test_the_students_file_contains_no_worked_answer(exported):
     paper = read("exams.html", exported)
     steps = re.findall(r"<li>([^(].*?)</li>", read("answer-key.html", exported))
@@ -173,6 +174,7 @@ def test_bad_options_are_usage_errors(arguments):
     assert not FOLDER.exists()
 
 
+@pytest.mark.slow
 def test_moodle_has_a_category_per_type_with_the_right_answers_and_images(exported):
     answers, categories, images = [], [], 0
     for question in fromstring(read("moodle.xml", exported)):
@@ -192,6 +194,7 @@ def test_moodle_has_a_category_per_type_with_the_right_answers_and_images(export
     assert len(set(categories)) == len(TYPES)
 
 
+@pytest.mark.slow
 def test_canvas_has_a_group_per_type_with_the_right_answers_and_images(exported):
     with ZipFile(exported / "canvas.zip") as package:
         listed = [file.get("href") for file in fromstring(package.read("imsmanifest.xml")).iterfind(".//{*}file")]

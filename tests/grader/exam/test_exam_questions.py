@@ -16,6 +16,7 @@ def pages(exam):
     return [printable_page(exam, is_key=is_key).decode() for is_key in (False, True)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", TYPES, ids=lambda kind: kind.name)
 def test_the_key_agrees_with_brute_force_and_no_answer_dominates(kind, count):
     students = numbered_students(count(40, 300))

@@ -121,6 +121,7 @@ def shown_by_ds101() -> Iterator[tuple[str, str]]:
                     yield f"{path.name} cell {number}", re.sub("<script>.*?</script>", "", html, flags=re.DOTALL)
 
 
+@pytest.mark.slow
 def test_the_outputs_of_the_course_notebooks_are_unchanged():
     shown = list(shown_by_ds101())
     assert len(shown) > 20
@@ -323,6 +324,7 @@ def test_formulas_need_no_scripts_and_cannot_smuggle_any_in() -> None:
     assert "javascript" not in re.sub("<(mtext|code|mi)>.*?</", "", unsafe)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("template", ["feedback", "formgrade"])
 def test_pages_load_no_external_resources(template: str) -> None:
     exporter = HTMLExporter(config=open_course(ROOT).config, template_name=template, **TEMPLATES)

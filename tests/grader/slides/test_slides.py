@@ -119,6 +119,7 @@ def check_answer_and_notes(page):
     popup.value.get_by_text("Every chapter asks you to").wait_for()
 
 
+@pytest.mark.subprocess
 def test_an_unknown_chapter_is_refused_before_anything_is_written(tmp_path):
     process = run_slides("00", "lab01", "--output", tmp_path)
     assert process.returncode != 0
@@ -141,6 +142,7 @@ def test_a_damaged_notebook_is_reported(tmp_path, content):
         read_blocks(tmp_path / "chapter.ipynb")
 
 
+@pytest.mark.subprocess
 def test_a_failing_cell_is_reported(tmp_path):
     with pytest.raises(NotebookError, match="ZeroDivisionError"):
         record(["1 / 0"], tmp_path)
