@@ -5,11 +5,13 @@ from functools import partial
 from itertools import count, takewhile
 from unittest.mock import patch
 
+from autograder.judge.incarnation import memory
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.evaluator import StageEvaluator
 
 SIMULATIONS = 3  # for each task, unless a property needs more
 MAX_STATES = 200  # for each search of the model checker
+PROBATION_RUNS = 200  # The judge decides early whether to cache a part, so that a few trials also run uncached.
 LATE_HANDLER_RUNS = range(250, 500)  # the second half of the first growth trial
 
 
@@ -49,6 +51,7 @@ def short_growth_trials():
 
     The judge repeats a random sample of the runs, which must not change a measurement. Here, only late runs are chosen.
     """
+    memory.forget("CompactStore")  # In a full trial, the judge stops caching this part, whose states never recur.
     numbers = count(1)
     lengths = {"FEW_REQUESTS": 60, "MANY_REQUESTS": 120}
     with (
@@ -60,6 +63,9 @@ def short_growth_trials():
 
 
 def call_with_few_trials(function, *arguments):
-    """Call one of the judge's functions with `FewTrials`. This runs in the judge's process."""
-    with patch("ds101.labs.stages.evaluator.StageEvaluator", FewTrials):
+    """Call a function, and make the checks that it runs in this process use `FewTrials`."""
+    with (
+        patch("ds101.labs.stages.evaluator.StageEvaluator", FewTrials),
+        patch("autograder.judge.incarnation.PROBATION_RUNS", PROBATION_RUNS),
+    ):
         return function(*arguments)

@@ -5,6 +5,7 @@ from types import ModuleType
 from typing import Any
 
 import pytest
+from full_points import assert_loses_no_point
 from lab_techniques import Technique
 
 from autograder.jobs import Limits
@@ -39,7 +40,8 @@ class Balancer(Balancer):
 def test_a_solution_with_extra_messages_gets_full_points_from_the_judge(grade_parts):
     balancer, *_ = Technique("lab04", "talkative", "", TALKATIVE_BALANCER).parts()
     grade = grade_parts("lab04", *find_lab("lab04").parts_among((balancer,)).values())
-    assert grade.points == 8, grade.text
+    assert grade.max_points == 8
+    assert_loses_no_point(grade)
 
 
 ANNOTATED = """

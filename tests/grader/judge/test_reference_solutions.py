@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import nbformat
 import pytest
+from full_points import assert_loses_no_point
 from paths import ROOT
 
 from autograder.grading.questions import questions_of
@@ -14,7 +15,6 @@ from ds101.labs.export_solution import MIME, serialize_solution
 from ds101.labs.specification import find_lab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
-TOO_BUSY = "too busy"
 
 
 def exported_reference(lab):
@@ -28,15 +28,6 @@ def exported_reference(lab):
         solution = serialize_solution({name: parts[name] for name in question.parts})
         cells[question.grade_id].outputs = [nbformat.v4.new_output("display_data", {MIME: solution})]
     return notebook, questions
-
-
-def assert_loses_no_point(grade):
-    """Accept full points, or a hold because the machine missed deadlines on real processes, which grading retries."""
-    if grade.points is None and grade.retryable and grade.explanations:
-        assert "broken" not in dict(grade.verdicts).values(), grade.text
-        assert all(TOO_BUSY in " ".join(text.split()) for _, text in grade.explanations), grade.text
-    else:
-        assert grade.points == grade.max_points, f"{grade.reason}\n{grade.text}"
 
 
 @pytest.mark.parametrize("lab", labs())

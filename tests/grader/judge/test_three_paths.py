@@ -8,6 +8,7 @@ from contextlib import contextmanager
 
 import nbformat
 import pytest
+from few_trials import call_with_few_trials
 from generated_programs import PROGRAMS_FOR_ALL_FEATURES, behavior, program
 from kernels import Notebook
 from paths import SUPPORT
@@ -211,8 +212,8 @@ class Store(Server):
 
 def test_a_stored_dict_keeps_its_order_in_every_runtime():
     store, solution = export(STORED_DICT, "lab06")
-    assert judge("lab06", store).points == STORE_POINTS
-    assert judge_question(STORE_QUESTION, solution, Limits()).points == STORE_POINTS
+    assert call_with_few_trials(judge, "lab06", store).points == STORE_POINTS
+    assert call_with_few_trials(judge_question, STORE_QUESTION, solution, Limits()).points == STORE_POINTS
 
 
 ORDERED_CLOCK = """

@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+from full_points import assert_loses_no_point
 
 from autograder.jobs import QuestionGrade
 from autograder.judge.scoring import NO_REQUIRED_BEHAVIOR
@@ -54,12 +55,12 @@ def test_a_solution_with_an_initializer_and_large_random_draws_gets_full_points(
     _, worker, _ = Mutant("lab07", "random names", "", edits, frozenset()).parts()
     grade = grade_parts("lab07", worker, few_trials=True)
     assert len(grade.verdicts) == 2
-    assert not broken(grade), grade.text
+    assert_loses_no_point(grade)
 
 
 def test_a_bug_in_an_earlier_task_is_mentioned_in_a_later_task_but_costs_nothing_there(grade_parts: Any) -> None:
     grade = grade_parts("lab01", mutant_named("lab01", "counts characters").parts()[-1])
-    assert not broken(grade), grade.text
+    assert_loses_no_point(grade)
     assert "Fix your encode first" in grade.text
     assert "checked with the reference encode" in grade.text
 
