@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
-from requirements import require
 from without_unix import GRADING
 
-pytest_plugins = ["browser_fixtures"]
+# pyproject.toml cannot name these, because students receive that file without the tests.
+pytest_plugins = ["tiers", "requirements", "single_process", "slowest_first", "browser_fixtures"]
 collect_ignore_glob = [] if sys.platform == "linux" else list(GRADING)
 # The machine may be busy, so Hypothesis must not fail a test for being slow.
 no_time_limits = settings(deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -69,9 +69,3 @@ def built_once(
         return folder
 
     return folder_of
-
-
-@pytest.fixture(scope="session")
-def bubblewrap() -> None:
-    """Require a working sandbox. Without one, the test fails in CI and is skipped elsewhere."""
-    require("bubblewrap")

@@ -150,6 +150,12 @@ def require(*names: str) -> None:
             pytest.skip(problem)
 
 
+@pytest.fixture(scope="session")
+def bubblewrap() -> None:
+    """Require a working sandbox. Without one, the test fails in CI and is skipped elsewhere."""
+    require("bubblewrap")
+
+
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "needs(*names): requires these entries of tests/support/requirements.py")
 
