@@ -1,6 +1,6 @@
 """Programs and data from earlier releases still work.
 
-Each folder `compatibility/formatN` records the API of one release and samples of the data that it stored. A failure
+Each folder `compatibility/format*` records the API of one release and samples of the data that it stored. A failure
 here means that a user's notebook, trace or gradebook would stop working, so fix the code and never edit those folders.
 """
 

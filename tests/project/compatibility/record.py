@@ -2,13 +2,14 @@
 
 Run this once in a checkout of the release, with a new folder as its argument:
 
-    PYTHONPATH=.:tests/support python tests/project/compatibility/record.py tests/project/compatibility/format3
+    PYTHONPATH=.:tests/support python tests/project/compatibility/record.py FOLDER
 
-The folder must already contain buggy solutions, named `labNN.py`. A line `# Breaks: TITLE` in such a file limits its
-checks to that property.
+Put the folder next to this file, and name it after the data format and the release, as in `format1-0.9.0`. It must
+already contain buggy solutions, named `labNN.py`. A line `# Breaks: TITLE` in such a file limits its checks to that
+property.
 
-`format1` was recorded at commit 2867a8f, and `format2` at version 0.9.0 (commit 821083b). They are the baselines for
-later versions, so never record them again.
+`format1` was recorded at commit 2867a8f, and `format1-0.9.0` at version 0.9.0 (commit 821083b). They are the
+baselines for later versions, so never record them again.
 """
 
 from __future__ import annotations
