@@ -59,6 +59,11 @@ def check_points(lab: str, folder: Path, *, tasks: int, hidden_tests: bool) -> N
     for number, cell in enumerate(checks_of(execute(notebook, folder)), start=1):
         points = cell.metadata.nbgrader.points if number <= tasks else 0
         assert text_of(cell).rstrip().endswith(f"\n{points}"), text_of(cell)
+    if tasks == len(checks_of(notebook)):
+        # An experiment is allowed to raise so that an unsolved lab runs to the end, but a solved one must not.
+        outputs = [output for cell in notebook.cells for output in cell.get("outputs", [])]
+        errors = [f"{output.ename}: {output.evalue}" for output in outputs if output.output_type == "error"]
+        assert not errors, errors
 
 
 def check_reference_solution(lab: str, folder: Path) -> None:
