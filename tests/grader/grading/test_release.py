@@ -17,6 +17,7 @@ from paths import ROOT
 from autograder.grading.course import CourseError
 from autograder.grading.release import README_SECTIONS, bundle, leaks, release
 
+pytestmark = pytest.mark.slow
 REGION = re.compile(r"### BEGIN (?:SOLUTION|HIDDEN TESTS)[^\n]*\n(.*?)### END (?:SOLUTION|HIDDEN TESTS)", re.DOTALL)
 
 
@@ -46,6 +47,7 @@ def test_the_bundle_has_the_student_files_and_none_of_the_instructors(released: 
     assert labs == {path.name for path in (ROOT / "labs").iterdir()}
 
 
+@pytest.mark.grading
 def test_a_lab_can_be_submitted_from_the_bundle_with_nbgrader(released: Path, tmp_path: Path) -> None:
     copy, exchange = tmp_path / "ds101", tmp_path / "exchange"
     shutil.copytree(released, copy)
@@ -86,6 +88,8 @@ def test_the_bundles_lock_file_has_only_the_student_packages(released: Path) -> 
     assert not names & {"nbgrader", "distributed", "pytest", "playwright"}
 
 
+@pytest.mark.subprocess
+@pytest.mark.needs("make")
 def test_the_bundles_makefile_offers_only_student_targets(released: Path) -> None:
     result = subprocess.run(["make", "help"], cwd=released, capture_output=True, text=True, check=True).stdout
     assert re.findall(r"^  make (\w+)", result, re.M) == ["help", "start", "install", "clean"]
@@ -93,6 +97,7 @@ def test_the_bundles_makefile_offers_only_student_targets(released: Path) -> Non
 
 def test_the_bundle_contains_no_solutions_or_hidden_tests(released: Path) -> None:
     everything = read_files(released)
+    dedented = {name: textwrap.dedent(content) for name, content in everything.items()}
     regions = 0
     for source in sorted((ROOT / "solutions").glob("lab*.py")):
         text = source.read_text(encoding="utf-8")
@@ -106,7 +111,7 @@ def test_the_bundle_contains_no_solutions_or_hidden_tests(released: Path) -> Non
                 if name.startswith(lab):
                     assert not lines & {line.strip() for line in content.splitlines()}, name
                 elif len(block.splitlines()) > 2:
-                    assert block not in textwrap.dedent(content), name
+                    assert block not in dedented[name], name
     assert regions > 20
 
 
@@ -131,9 +136,9 @@ def test_a_stray_file_is_not_released(tmp_path: Path) -> None:
     assert not {name for name in bundle(clone) if "solution.txt" in name or "mine" in name}
 
 
-def test_the_same_content_gives_the_same_bytes(tmp_path: Path) -> None:
-    first, second = (release(ROOT, tmp_path / name / "ds101")[1].read_bytes() for name in ("one", "two"))
-    assert first == second
+def test_the_same_content_gives_the_same_bytes(released: Path, tmp_path: Path) -> None:
+    _, second = release(ROOT, tmp_path / "ds101")
+    assert second.read_bytes() == released.with_name("ds101.zip").read_bytes()
 
 
 def test_zip_entries_are_dated_the_day_before_the_newest_file(released: Path) -> None:
@@ -158,6 +163,7 @@ def test_a_folder_with_other_files_is_not_overwritten(tmp_path: Path) -> None:
     assert (tmp_path / "thesis.txt").read_text() == "mine"
 
 
+@pytest.mark.subprocess
 @pytest.mark.parametrize("command", ["grade", "export", "feedback", "release", "doctor"])
 def test_the_bundle_has_no_instructor_commands(released: Path, command: str) -> None:
     # This environment sees the repository through an editable install, which -S disables.

@@ -36,6 +36,7 @@ def course(tmp_path: Path) -> Course:
     return make_course(tmp_path / "course")
 
 
+@pytest.mark.extended
 def test_failing_submissions_do_not_affect_the_rest_of_a_class_of_sixty(
     course: Course, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
