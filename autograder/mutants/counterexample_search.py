@@ -168,7 +168,7 @@ class Search:
             yield number * EVENTS_PER_TEST_CASE
 
     def _examine(self, mutant: Mutant, line: str, rules: set[str]) -> None:
-        """Offer a run that breaks a missing rule. A targeted mutant goes on until it finds one, and others stop."""
+        """Offer a run that breaks a missing rule. Only a targeted mutant continues after any other violation."""
         if not self._missing.isdisjoint(rules):
             self.offer(mutant.name, line)
         elif mutant not in targeted_mutants(self.lab):

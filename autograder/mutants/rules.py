@@ -3,7 +3,7 @@
 There are two kinds of rule, and neither is named after a line number:
 
 - A *site* is a statement that reports a violation. It calls `broken` or one of the library's checks, passes a message
-  to a function that does, or yields or returns a sentence that describes the violation. Several properties may share
+  to a function that does, or yields or returns a description of the violation. Several properties may share
   a site. Its name is that of its function, followed by the beginning of its message.
 - A *clause* belongs to one property. It is the property's check as a whole, or something that the check or its `orders`
   option names in order to use certain sites: a function, a member of the enumeration `Rule`, or a flag set to True.
@@ -148,9 +148,9 @@ def _reporters(functions: list[_Function], reporters: frozenset[str]) -> frozens
     forwarded = [
         (function.name, _name(call))
         for function in functions
-        if (texts := function.parameters("str"))
+        if (strings := function.parameters("str"))
         for call in _calls(function.tree)
-        if texts & _names_in(call)
+        if strings & _names_in(call)
     ]
     forwarded += [alias for function in functions for alias in _aliases(function.tree)]
     while new := {caller for caller, callee in forwarded if callee in reporters} - reporters:
