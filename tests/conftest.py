@@ -3,7 +3,7 @@
 import shutil
 import signal
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -69,3 +69,17 @@ def built_once(
         return folder
 
     return folder_of
+
+
+def restore_import_path() -> Iterator[None]:
+    """Undo nbgrader's change to `sys.path`, at whose front it puts the folder of every course that is opened.
+
+    Workers and nodes inherit the path, so they would import a stub of `ds101` from the course of an earlier test.
+    """
+    before = list(sys.path)
+    yield
+    sys.path[:] = before
+
+
+import_path_of_module = pytest.fixture(restore_import_path, scope="module", autouse=True, name="import_path_of_module")
+import_path_of_test = pytest.fixture(restore_import_path, autouse=True, name="import_path_of_test")
