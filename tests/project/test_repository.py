@@ -93,7 +93,8 @@ FORBIDDEN = {
 }
 
 
-BASE64 = re.compile(r"[A-Za-z0-9+/=]{100,}")  # Encoded images and traces can match a forbidden pattern by chance.
+# Encoded images, traces and replay lines can match a forbidden pattern by chance.
+BASE64 = re.compile(r"[A-Za-z0-9+/=_-]{100,}")
 
 
 @pytest.mark.subprocess
