@@ -32,10 +32,10 @@ def is_system_probe(command: Any) -> bool:
     return is_library and sys.executable not in str(command)
 
 
-def recording(method: Callable[..., None]) -> Callable[..., None]:
-    def record_and_call(*arguments: Any) -> None:
+def recording(method: Callable[..., Any]) -> Callable[..., Any]:
+    def record_and_call(*arguments: Any) -> Any:
         started.append(method.__qualname__)
-        method(*arguments)
+        return method(*arguments)
 
     return record_and_call
 
@@ -50,7 +50,8 @@ def watch_for_processes(patch: pytest.MonkeyPatch) -> None:
 
     patch.setattr(subprocess.Popen, "__init__", create_and_record)
     patch.setattr(BaseProcess, "start", recording(BaseProcess.start))
-    patch.setattr(Launcher, "spawn", recording(Launcher.spawn))  # The supervisor may be running already.
+    # Any use of the supervisor counts. Otherwise, the outcome would depend on whether an earlier test had started it.
+    patch.setattr(Launcher, "current", staticmethod(recording(Launcher.current)))
 
 
 def watched_phase(item: pytest.Item) -> Generator[None, None, None]:
