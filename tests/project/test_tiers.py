@@ -125,3 +125,19 @@ def test_a_quick_test_may_not_start_a_process(run):
         def test_subprocess(): subprocess.run([sys.executable, "-c", ""])
     """
     assert outcomes(run(source)) == {"marked": "PASSED", "spawn": "FAILED", "subprocess": "FAILED"}
+
+
+def test_a_quick_test_is_not_blamed_for_a_thread_of_an_earlier_test(run):
+    source = """
+        import subprocess, sys, threading
+
+        has_begun = threading.Event()
+        thread = threading.Thread(target=lambda: has_begun.wait() and subprocess.run([sys.executable, "-c", ""]))
+
+        def test_earlier(): thread.start()
+
+        def test_later():
+            has_begun.set()
+            thread.join()
+    """
+    assert outcomes(run(source)) == {"earlier": "PASSED", "later": "PASSED"}

@@ -6,6 +6,7 @@ An audit hook would be simpler, but it would slow down every test, because `id` 
 import os
 import subprocess
 import sys
+import threading
 import traceback
 from collections.abc import Callable, Generator
 from multiprocessing.process import BaseProcess
@@ -19,9 +20,17 @@ from ds101.processes.launcher import Launcher
 
 MESSAGE = "This test starts a process, so it needs a marker such as `cluster` or `subprocess`. See CONTRIBUTING.md."
 started: list[str] = []
+earlier_threads: set[threading.Thread] = set()
+
+
+def record(method: str) -> None:
+    """Record a start, unless it comes from a thread that an earlier test left running."""
+    if threading.current_thread() not in earlier_threads:
+        started.append(method)
+
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(before=lambda: started.append("fork"))
+    os.register_at_fork(before=lambda: record("fork"))
 
 
 def is_system_probe(command: Any) -> bool:
@@ -34,7 +43,7 @@ def is_system_probe(command: Any) -> bool:
 
 def recording(method: Callable[..., Any]) -> Callable[..., Any]:
     def record_and_call(*arguments: Any) -> Any:
-        started.append(method.__qualname__)
+        record(method.__qualname__)
         return method(*arguments)
 
     return record_and_call
@@ -45,7 +54,7 @@ def watch_for_processes(patch: pytest.MonkeyPatch) -> None:
 
     def create_and_record(self: subprocess.Popen, args: Any, *others: Any, **options: Any) -> None:
         if not is_system_probe(args):
-            started.append("subprocess")
+            record("subprocess")
         create_popen(self, args, *others, **options)
 
     patch.setattr(subprocess.Popen, "__init__", create_and_record)
@@ -55,6 +64,8 @@ def watch_for_processes(patch: pytest.MonkeyPatch) -> None:
 
 
 def watched_phase(item: pytest.Item) -> Generator[None, None, None]:
+    earlier_threads.clear()
+    earlier_threads.update(set(threading.enumerate()) - {threading.current_thread()})
     started.clear()
     if tier_of(item) != "quick":
         return (yield)
