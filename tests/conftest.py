@@ -72,7 +72,7 @@ def built_once(
 
 
 def restore_import_path() -> Iterator[None]:
-    """Undo nbgrader's change to `sys.path`, at whose front it puts the folder of every course that is opened.
+    """Restore `sys.path`, to which nbgrader prepends the folder of every course that it opens.
 
     Workers and nodes inherit the path, so they would import a stub of `ds101` from the course of an earlier test.
     """

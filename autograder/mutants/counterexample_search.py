@@ -40,7 +40,7 @@ from ds101.trials.generator import GeneratedTrials
 from ds101.verdict import Verdict
 
 BUDGETS = (2_000, 6_000, 15_000, 40_000, 400_000)  # The events to spend on one mutant and stage, by the end of a pass.
-MAX_TARGETED_BUDGET = 40_000  # A targeted mutant that has nothing new to show uses up its whole budget.
+MAX_TARGETED_BUDGET = 40_000  # A targeted mutant that breaks no new rule uses up its whole budget.
 EVENTS_PER_STATE, EVENTS_PER_TEST_CASE = 5, 500  # These convert a budget for the other kinds of search.
 SEEDS = 3
 
@@ -125,7 +125,7 @@ class Search:
             pass
 
     def _is_promising(self, mutant: Mutant, prop: Property) -> bool:
-        """Return whether a mutant is still to break this property, or has broken its missing clause in another one."""
+        """Return whether searching this property with this mutant may still cover a rule that has no case."""
         causes = self._broken[mutant.name]
         if self._missing and prop.title in mutant.breaks and prop.title not in causes:
             return True

@@ -1,7 +1,7 @@
 """A pytest plugin that starts the slowest files first, so that a parallel run does not end with one busy worker.
 
 The order comes from `tests/durations.json`, which holds the seconds that each slow file spends in each tier.
-`--record-durations` updates it. An outdated table costs only time.
+`--record-durations` updates it. An outdated table can slow a run down, but it cannot change which tests run.
 """
 
 import json
