@@ -14,7 +14,7 @@ from ds101.explorer.limits import Limits
 from ds101.explorer.liveness import Lasso, Liveness
 from ds101.explorer.predicates import MemoizedPredicate, predicates
 from ds101.explorer.random_walk import Walk, run_random_walks
-from ds101.explorer.result import Exploration, Violation, Witness
+from ds101.explorer.result import Exploration, ReplayedRun, Violation, Witness
 from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule
 from ds101.explorer.search import Failure, Predicates, Search
 from ds101.explorer.search_config import SearchConfig
@@ -140,13 +140,13 @@ def replay(
         network: The network that was passed to `explore`.
 
     Returns:
-        The final state, with the trace of the run.
+        The final state, with the trace of the run. No property is checked, so pass its `view` to your invariant.
 
     Raises:
         Mistake: If a step is not possible, which usually means that the schedule was recorded for other nodes.
     """
     config = SearchConfig(classes_by_name(nodes, n), dict(clients or {}), network)
-    return config.build_witness("replay", "", schedule)
+    return ReplayedRun(**vars(config.build_witness("replay", "", schedule)))
 
 
 class _SearchDriver:

@@ -105,6 +105,20 @@ class Witness:
 
 
 @dataclass(frozen=True, repr=False)
+class ReplayedRun(Witness):
+    """The result of `replay`, which checks no property. Its report must therefore not look like a passed check."""
+
+    def answer(self) -> CheckResult:
+        """Return the run as a `CheckResult`, which is broken if a node failed and inconclusive otherwise."""
+        if self.error:
+            verdict, statement, headline = Verdict.BROKEN, "A node failed during the replay.", self.error
+        else:
+            verdict, statement = Verdict.INCONCLUSIVE, "The schedule was replayed, but no property was checked."
+            headline = "To check the final state, pass this result's `view` to your invariant."
+        return CheckResult(verdict, headline, **(self._report_fields() | {"sentence": statement}))
+
+
+@dataclass(frozen=True, repr=False)
 class Violation(Witness):
     """A counterexample: a run that violates a property or in which a node fails.
 

@@ -441,3 +441,27 @@ def test_a_search_gives_the_same_result_under_every_hash_seed():
         outputs.add(process.stdout)
     assert len(outputs) == 1
     assert outputs.pop().count(b"\n") == 6
+
+
+class Divider(Node):
+    @on(Add)
+    def add(self, add, client):
+        self.sum = 1 // (add.amount - 3)
+
+
+@pytest.mark.parametrize(
+    ("node", "properties", "symbol", "explanation"),
+    [
+        (Adder, {"invariants": lambda view: view.state("n1")["sum"] < 3}, "?", "no property was checked"),
+        (Adder, {"eventually": lambda view: view.state("n1")["sum"] > 3}, "?", "no property was checked"),
+        (Divider, {"invariants": lambda view: True}, "✗", "ZeroDivisionError"),
+    ],
+)
+def test_a_replayed_counterexample_does_not_look_like_a_passed_check(node, properties, symbol, explanation):
+    options = {"clients": {"ada": [Call("n1", Add(3))]}, "network": "multiset"}
+    replayed = replay(node, explore(node, **options, **properties).violation.schedule, **options)
+    page = replayed._repr_mimebundle_()["text/html"]
+    assert str(replayed).startswith(symbol)
+    assert explanation in str(replayed)
+    assert f"<p>{symbol} " in page
+    assert "<svg" in page
