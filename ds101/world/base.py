@@ -16,7 +16,7 @@ from ds101.units import Seconds
 from ds101.world.client import CALL_TIMEOUT, Client, PendingCall
 from ds101.world.engine import Engine
 from ds101.world.faults import ANY, ANY_NODE, CrashPoint, Drop, Fault, Held, Link, Partition, is_number, participants
-from ds101.world.name_validation import check_known, check_participants, event_name
+from ds101.world.name_validation import check_dropped_types, check_known, check_participants, event_name
 from ds101.world.workload import run_workload
 
 
@@ -40,6 +40,10 @@ class World:
     @cached_property
     def _named_in_faults(self) -> set[str]:
         return set()
+
+    @cached_property
+    def _unchecked_drops(self) -> list[Drop]:
+        return []
 
     @property
     def _has_external_nodes(self) -> bool:
@@ -318,6 +322,9 @@ class World:
     def drop(self, message: type | str, src: str, dst: str, times: int = 1) -> ActiveFault:
         """Drop the next messages of a given type on a link.
 
+        For external programs, leaving the world's `with` block raises `Mistake` if no message had this type, but one on
+        the link had a similar type.
+
         Args:
             message: The message class or, if the nodes are external programs, the name of the type.
             src: The node or client that sends the messages.
@@ -372,8 +379,9 @@ class World:
             Mistake: If the fault names an unknown message or timer type.
         """
         self._engine.check()
-        # An external program does not declare its message types, so their names cannot be checked.
-        if isinstance(fault, Drop) and not self._has_external_nodes:
+        if isinstance(fault, Drop) and self._has_external_nodes:
+            self._unchecked_drops.append(fault)  # A program declares no types, so only the finished run shows them.
+        elif isinstance(fault, Drop):
             messages = [name for name, cls in self._engine.types.items() if issubclass(cls, Message)]
             type_name(fault.type, messages, timers=False)
         elif isinstance(fault, CrashPoint) and fault.type not in (ANY, "start") and not self._has_external_nodes:
@@ -446,6 +454,8 @@ class World:
             for name in sorted(self._named_in_faults - {ANY, ANY_NODE, *self.nodes, *self._clients}):
                 if not name.startswith("raw-"):  # A plain socket connects without `client()`.
                     self._known_names().check_spelling(name)
+            if self._unchecked_drops:
+                check_dropped_types(self._unchecked_drops, self.trace)
 
     def __repr__(self) -> str:
         name = type(self).__name__

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from difflib import get_close_matches
 from typing import Any
 
 from ds101.errors import LaunchError, Mistake, Timeout, Unreachable
 from ds101.event import listed
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, handler_for
+from ds101.trace import Trace
 from ds101.world.effects import no_handler
+from ds101.world.faults import Drop
 
 MAX_EXPLORED_NODES = 60  # The model checker's state space grows with every node.
+MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
 
 
 def classes_by_name(
@@ -80,6 +84,24 @@ def event_name(event: Any) -> str:
     if not (isinstance(event, type) and issubclass(event, Message | Timer)):
         raise Mistake(f"{event!r} is not a message or timer class. Pass the class itself, such as Greet.")
     return event.__name__
+
+
+def check_dropped_types(drops: Iterable[Drop], trace: Trace) -> None:
+    """Raise `Mistake` for a drop whose type was never sent, but resembles a type that was sent on its link."""
+    if trace.cut:  # The type may have appeared in the discarded events.
+        return
+    sends = [event for event in trace if event.kind == "send"]
+    # A request and its reply have similar names, and either one shows that the other is spelled correctly.
+    known = {event.type.removesuffix("_ok") for event in sends}
+    for drop in drops:
+        if drop.type.removesuffix("_ok") in known:
+            continue
+        on_link = {event.type.casefold(): event.type for event in sends if drop.applies_to(event.src, event.dst)}
+        if similar := get_close_matches(drop.type.casefold(), on_link, cutoff=MIN_SIMILARITY):
+            raise Mistake(
+                f"drop({drop.type!r}) had no effect, because no message had that type. "
+                f"Did you mean {on_link[similar[0]]!r}?"
+            )
 
 
 def check_known(node: str, nodes: Collection[str]) -> None:

@@ -8,10 +8,12 @@ import psutil
 import pytest
 from maelstrom_puppet import TIMEOUT, puppet, received, run, wait_for
 
-from ds101 import Cluster
+from ds101 import Cluster, Trace
 from ds101.errors import Mistake, NodeError
 from ds101.maelstrom import Body, message_counts, node_folder, nodes_with_services, pipes, standard_error
 from ds101.processes.event_loop import PreciseEventLoop
+from ds101.world.faults import Drop
+from ds101.world.name_validation import check_dropped_types
 
 pytestmark = pytest.mark.cluster
 ASK_SERVICE = """
@@ -81,6 +83,24 @@ def test_messages_can_be_dropped_by_name_and_held_back(world):
         run(world, "n0", "for number in (1, 2): send('n1', {'type': 'gossip', 'number': number})")
         assert not received(world, "n1", "gossip")
     assert [message["body"]["number"] for message in wait_for(world, "n1", "gossip")] == [2]
+
+
+def test_a_misspelled_type_in_a_drop_is_an_error_when_the_with_block_ends():
+    cluster = Cluster(puppet())
+
+    def drop_and_call():
+        with cluster:
+            cluster.drop("ecoh", "c1", "n1")
+            cluster.call("n1", Body("echo"), TIMEOUT)
+            run(cluster, "n1", "send('n1', {'type': 'gossip'})")
+
+    with pytest.raises(Mistake, match="Did you mean 'echo'"):
+        drop_and_call()
+    for name in ("gosip", "GOSSIP", "gossips", "echo-ok", "ecko_ok"):
+        with pytest.raises(Mistake, match="had no effect"):
+            check_dropped_types([Drop(name, "n1", "*")], cluster.trace)
+        check_dropped_types([Drop(name, "n1", "*")], Trace(cluster.trace, cut=1))
+    check_dropped_types([Drop(name, "n1", "*") for name in ("gossip", "gossip_ok", "echo", "error")], cluster.trace)
 
 
 def test_a_partition_that_is_drawn_in_the_live_view_leaves_out_the_services(world):
