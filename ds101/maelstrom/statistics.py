@@ -12,6 +12,10 @@ from ds101.maelstrom.workloads.base import Finding
 from ds101.units import Seconds
 
 PERCENTILES = {"median": 50, "95th percentile": 95, "99th percentile": 99, "maximum": 100}
+NO_REPLY = (
+    "None of them got a reply. Check that the program answers this type of request, and that it flushes standard "
+    "output after every message."
+)
 
 
 def operation_figures(history: History, final: History, requests_sent: int, duration: Seconds) -> dict[str, str]:
@@ -45,7 +49,7 @@ def check_successes(history: History, final: History) -> Finding:
     for kind, group in groups.items():
         if all(operation.outcome != "ok" for operation in group):
             error = next((operation.reply for operation in group if operation.reply is not None), None)
-            detail = "None of them got a reply." if error is None else f"The first reply was {error!r:.200}."
+            detail = NO_REPLY if error is None else f"The first reply was {error!r:.200}."
             headline = f"No {kind} request succeeded, out of {len(group):,}. {detail}"
             return Finding("successful requests", inconclusive(headline), group[:1])
     return Finding("successful requests", holds("Each kind of request succeeded at least once"))

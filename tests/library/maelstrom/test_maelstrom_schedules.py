@@ -116,6 +116,15 @@ def test_a_kind_of_request_that_never_succeeds_is_inconclusive():
     assert check_successes(History(), History()).result.verdict is Verdict.INCONCLUSIVE
 
 
+@pytest.mark.parametrize("answered", [[], [operation("read")]])
+def test_a_kind_of_request_that_is_never_answered_suggests_a_missing_flush(answered):
+    def headline(request):
+        return check_successes(History([*answered, request]), History()).result.headline
+
+    assert "flushes standard output" in headline(operation("cas", "info"))
+    assert "flush" not in headline(operation("cas", "fail", reply=Body("error", code=10)))
+
+
 def test_the_figures_count_outcomes_and_use_the_latencies_of_successes():
     reads = [operation("read", latency=milliseconds / 1000) for milliseconds in range(100, 0, -1)]
     figures = operation_figures(History(reads), History([operation("add", "info", latency=5)]), 100, 8)
