@@ -58,6 +58,9 @@ def parse_arguments(arguments: Sequence[str]) -> tuple[Settings, Path, list[str]
     command = typer.main.get_command(parser)
     try:
         context = command.make_context("ds101 maelstrom test", options)
+    except BrokenPipeError:  # The reader of the help, such as `head`, has stopped reading.
+        print_report("")  # This also discards the pending output, which would fail again at exit.
+        raise typer.Exit from None
     except Exception as error:
         if not hasattr(error, "format_message"):  # Where Click's exceptions are defined depends on Typer's version.
             raise

@@ -8,7 +8,7 @@ import pytest
 from typer.testing import CliRunner
 
 from ds101.cli import app
-from ds101.maelstrom.command import parse_arguments
+from ds101.maelstrom.command import main, parse_arguments
 from ds101.maelstrom.settings import Settings
 
 
@@ -88,3 +88,12 @@ def test_an_incomplete_or_unsupported_command_is_a_usage_error(arguments, named)
     result = CliRunner().invoke(app, ["maelstrom", *arguments])
     assert result.exit_code == 3
     assert named in result.output
+
+
+def test_a_reader_that_stops_reading_the_help_is_not_reported_as_a_failure(monkeypatch, capsys):
+    def closed_pipe(*_):
+        raise BrokenPipeError
+
+    monkeypatch.setattr("typer.core.TyperCommand.format_help", closed_pipe)
+    assert main(["test", "--help"]) == 0
+    assert capsys.readouterr().err == ""
