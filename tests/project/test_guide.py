@@ -1,4 +1,4 @@
-"""The examples in the library tutorial produce the output that it shows."""
+"""The examples in the library tutorials produce the output that they show."""
 
 import doctest
 
@@ -13,3 +13,9 @@ def test_the_examples_in_the_guide_pass_as_doctests():
     failed, attempted = doctest.testfile(str(GUIDE), module_relative=False, optionflags=doctest.NORMALIZE_WHITESPACE)
     assert failed == 0
     assert attempted > 15
+
+
+def test_the_examples_of_randomized_testing_pass_as_doctests():
+    failed, attempted = doctest.testfile(str(ROOT / "docs/trials.md"), module_relative=False, encoding="utf-8")
+    assert failed == 0
+    assert attempted > 10
