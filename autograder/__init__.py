@@ -8,6 +8,7 @@
 - slides/           `ds101 slides`, which builds lecture slides from the chapters
 - exam/             `ds101 exam`, which generates and solves exam questions
 - gradescope/       `ds101 gradescope`, and the grader that runs in Gradescope's container
+- shared_folders.py the folders that students receive, to which neither of those two commands may write
 - jobs.py           the values that the grading phases exchange: jobs, results and grades
 - grading/          the prepare and record phases, and all reports; no student code runs here
 - execute.py        the execute phase, a pure function of a job; judge_process.py runs it in a subprocess

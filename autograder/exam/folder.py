@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Collection
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
@@ -15,8 +14,7 @@ from autograder.exam.moodle import moodle_xml
 from autograder.exam.pages import printable_page
 from autograder.exam.questions import EDITIONS
 from autograder.exam.variants import Exam, ExamError
-from autograder.installation import LIBRARY
-from ds101.labs import own_labs
+from autograder.shared_folders import is_shared
 
 RECORD, KEY = "seed.json", "answer-key.html"
 FORMATS = {"html": "exams.html", "moodle": "moodle.xml", "canvas": "canvas.zip"}
@@ -26,9 +24,6 @@ WRITERS: dict[str, Callable[[Exam], bytes]] = {
     FORMATS["moodle"]: moodle_xml,
     FORMATS["canvas"]: canvas_package,
 }
-RELEASED_FOLDERS = ("course", "ds101", "labs")
-# Files in these folders reach students too. The last five are nbgrader's, with its default names and ours.
-SHARED_FOLDERS = (own_labs.SPECIFICATIONS, "dist", "exchange", "feedback", "release", "solutions", "source")
 REMEDY = "Choose another folder with --output, or add --force to replace it."
 
 
@@ -47,7 +42,7 @@ def read_record(folder: Path, seed: str | None, *, force: bool) -> Record | None
     Raises:
         ExamError: Students would receive the folder, or it holds a different exam and `force` is false.
     """
-    if any(folder.resolve().is_relative_to(shared.resolve()) for shared in _shared_folders(folder.resolve())):
+    if is_shared(folder):
         raise ExamError(
             f"Students can receive the files in {folder}, through nbgrader or the student bundle, "
             "so it must not hold an answer key. Change --output."
@@ -66,24 +61,6 @@ def read_record(folder: Path, seed: str | None, *, force: bool) -> Record | None
     if seed not in (None, record.seed) and not force:
         raise ExamError(f"{folder} holds an exam with a different seed. {REMEDY}")
     return record
-
-
-def _shared_folders(folder: Path) -> Iterator[Path]:
-    """Yield the folders whose files students receive, in the library and in each course that contains a folder."""
-    yield LIBRARY
-    for root in folder.parents:
-        if (root / "nbgrader_config.py").is_file():
-            yield from (root / name for name in (*RELEASED_FOLDERS, *SHARED_FOLDERS))
-            if Path.cwd().is_relative_to(root):  # The configuration is code, so only the current course's is loaded.
-                yield from _configured_folders(root)
-
-
-def _configured_folders(root: Path) -> Iterator[Path]:
-    from autograder.grading.course import CourseError, open_course  # Importing nbgrader takes a second.
-
-    with suppress(CourseError):  # An exam needs nothing else from the configuration.
-        course = open_course(root)
-        yield from map(course.folder, ("source", "release", "feedback"))
 
 
 def write_exam(

@@ -36,10 +36,28 @@ def gradescope(
     """
     from autograder.gradescope.archive import archive_files, instructions, write_archive
     from autograder.grading.assignments.source import open_source
-    from autograder.grading.course import open_course
+    from autograder.grading.course import CourseError, open_course
+    from autograder.grading.ordinary_course import ignored_settings
 
     course = open_course()
+    default_folder = course.root / "dist"
+    if output and _reaches_students(output.parent.resolve(), default_folder.resolve()):
+        raise CourseError(
+            f"Students can receive the files in {output.parent.resolve()}, through nbgrader or the student bundle, "
+            "so it must not hold the seeds and hidden tests. Change --output."
+        )
     with open_source(course, course.lab(lab)) as source:
-        path = output or course.root / "dist" / f"{source.lab}-gradescope.zip"
+        path = output or default_folder / f"{source.lab}-gradescope.zip"
         write_archive(path, archive_files(source, timeout, visibility, package or ()))
         typer.echo(f"Wrote {path}. Do not share it with students.\n{instructions(source, timeout)}")
+        for warning in ignored_settings(course, source.lab):
+            typer.echo(warning, err=True)
+
+
+def _reaches_students(folder: Path, dist: Path) -> bool:
+    """Return whether students can receive a folder. Archives belong in dist/, so only the bundles count there."""
+    from autograder.shared_folders import is_shared
+
+    if folder.is_relative_to(dist):
+        return str(folder.relative_to(dist)).startswith(("ds101-", "assignments"))
+    return is_shared(folder)

@@ -17,10 +17,10 @@ from PIL import Image
 from typer.testing import CliRunner
 
 from autograder.exam.command import exam as exam_command
-from autograder.exam.folder import RELEASED_FOLDERS
 from autograder.exam.questions import TYPES
 from autograder.exam.variants import ExamError
 from autograder.grading.assignments.release import FOLDERS
+from autograder.shared_folders import RELEASED_FOLDERS
 
 ROOT = Path(__file__).parents[3]
 FOLDER = Path("exams")
