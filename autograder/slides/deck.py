@@ -46,9 +46,10 @@ class Block:
 
 @dataclass
 class SlideSource:
-    """The title of a slide and the blocks in its three parts."""
+    """The title of a slide, the number of its first line, and the blocks in its three parts."""
 
     title: str
+    line: int = 1
     body: list[Block] = field(default_factory=list)
     answer: list[Block] = field(default_factory=list)
     notes: list[Block] = field(default_factory=list)
@@ -58,13 +59,15 @@ def parse_deck(text: str) -> list[SlideSource]:
     """Return the slides of a deck. The first is the cover, which has only notes.
 
     Raises:
-        DeckError: If a heading has no meaning in a deck.
+        DeckError: If a heading has no meaning in a deck, or an image is inside another element.
     """
     lines = re.split(r"\r\n?|\n", text)
     slides = [SlideSource("")]
     part = slides[0].notes
     tokens = MARKDOWN.parse(text)
     for index, token in enumerate(tokens):
+        if token.type == "inline":
+            _check_images(token, tokens[index - 1])
         if token.level or not token.map:
             continue
         first, end = token.map
@@ -74,7 +77,7 @@ def parse_deck(text: str) -> list[SlideSource]:
             continue
         heading = tokens[index + 1].content
         if token.tag == "h2":
-            slides.append(SlideSource(heading))
+            slides.append(SlideSource(heading, first + 1))
             part = slides[-1].body
         elif token.tag == "h3" and heading.lower() == "notes":
             part = slides[-1].notes
@@ -85,14 +88,21 @@ def parse_deck(text: str) -> list[SlideSource]:
     return slides
 
 
+def _check_images(inline: Token, parent: Token) -> None:
+    """Refuse an image in a sentence, a list, a table or a heading, where it would not be embedded in the deck."""
+    children = inline.children or []
+    stands_alone = len(children) == 1 and parent.type == "paragraph_open" and not parent.level
+    if not stands_alone and any(child.type == "image" for child in children):
+        problem = "An image needs a paragraph of its own. Put a blank line before and after it, and do not indent it."
+        raise DeckError(inline.map[0] + 1 if inline.map else 1, problem)
+
+
 def _block(token: Token, inline: Token | None, line: int, source: str) -> Block:
-    if token.type == "fence":
+    if token.type in ("fence", "code_block"):
         if directive := DIRECTIVE.fullmatch(token.info.strip()):
             return Block("directive", line, token.content.strip(), directive[1], directive[2])
         return Block("code", line, token.content.rstrip(), token.info.strip())
     children = (inline.children if inline else None) or []
     if len(children) == 1 and children[0].type == "image":
         return Block("image", line, children[0].content, argument=str(children[0].attrs["src"]))
-    if any(child.type == "image" for child in children):
-        raise DeckError(line, "An image needs a paragraph of its own. Put a blank line before and after it.")
     return Block("text", line, source)

@@ -9,7 +9,7 @@ from urllib.parse import unquote
 from autograder.slides.chapter import Chapter
 from autograder.slides.deck import Block, DeckError, SlideSource, parse_deck
 from autograder.slides.directives import embed
-from autograder.slides.markup import render
+from autograder.slides.markup import FormulaError, render
 from autograder.slides.outputs import illustration
 from autograder.slides.page import Element, Slide, code_element
 from ds101.course_map import Unit
@@ -50,7 +50,7 @@ def _slide(source: SlideSource, folder: Path, chapter: Chapter) -> Slide:
     answer += "".join(element.html for element in hidden if not element.is_picture)
     is_beside = len(elements) > 1 and any(element.fits_beside_text for element in elements)
     kind = "beside" if is_beside else "stacked"
-    return Slide(kind, render(source.title, inline=True), body, answer, _notes(source))
+    return Slide(kind, _render(source.title, source.line, inline=True), body, answer, _notes(source))
 
 
 def _element(block: Block, folder: Path, chapter: Chapter) -> Element:
@@ -63,9 +63,16 @@ def _element(block: Block, folder: Path, chapter: Chapter) -> Element:
             case "code":
                 return code_element(block.text, is_python=block.name in ("python", "py"))
             case "text":
-                return Element(render(block.text))
+                return Element(_render(block.text, block.line))
     except LookupError as error:
         raise DeckError(block.line, str(error)) from None
+
+
+def _render(text: str, line: int, *, inline: bool = False) -> str:
+    try:
+        return render(text, inline=inline)
+    except FormulaError as error:
+        raise DeckError(line, str(error)) from None
 
 
 def _image_file(name: str, *folders: Path) -> Path:
@@ -80,5 +87,5 @@ def _notes(source: SlideSource) -> str:
     for block in source.notes:
         if block.kind in ("image", "directive"):
             raise DeckError(block.line, "Speaker notes cannot have images or directives. Move this above `### Notes`.")
-        parts.append(render(block.text) if block.kind == "text" else f"<pre>{escape(block.text)}</pre>")
+        parts.append(_render(block.text, block.line) if block.kind == "text" else f"<pre>{escape(block.text)}</pre>")
     return "".join(parts)

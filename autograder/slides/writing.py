@@ -33,8 +33,8 @@ def write_decks(root: Path, tree: Path, names: list[str], folder: Path) -> None:
     if not chapters:
         raise NotebookError(f"{root} has no chapters. For ds101's slides, create a course with `ds101 init FOLDER`.")
     selected = [_find(chapters, name) for name in names] or chapters
-    for path in sorted(root.glob(f"{OWN_DECKS}/[0-9]*.md")):
-        if all(path.stem != source.name for source in chapters):
+    for path in sorted(root.glob(f"{OWN_DECKS}/[!.]*.md")):
+        if path.stem.upper() != "README" and all(path.stem != source.name for source in chapters):
             known = ", ".join(f"{source.name}.md" for source in chapters)
             typer.echo(f"{path} is not used, because a deck must be named after its chapter: {known}.", err=True)
     for source in selected:

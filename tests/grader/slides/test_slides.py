@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import sys
+from html import unescape
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from autograder.slides.chapter import Chapter
 from autograder.slides.deck import DeckError, parse_deck
 from autograder.slides.layout import build_slides
 from autograder.slides.recording import record
+from autograder.slides.writing import write_decks
 from ds101.course_map import course_map
 from ds101.errors import NotebookError
 
@@ -144,11 +146,55 @@ def test_a_deck_saved_on_windows_gives_the_same_slides(tmp_path):
         ("```{video} x\n```", "no directive {video}"),
         ("![A picture](missing.svg)", "'missing.svg' is not a file"),
         ("#### Details", "A heading must be"),
+        ("Text with $x^$", "$x^$ is not valid LaTeX"),
+        ("## A title with $a_1_2$", "not valid LaTeX"),
+        (r"$$\left( a$$", "not valid LaTeX"),
+        ("See ![a](b.svg)", "a paragraph of its own"),
+        ("- ![a](b.svg)", "a paragraph of its own"),
+        ("> ![a](b.svg)", "a paragraph of its own"),
+        ("## ![a](b.svg)", "a paragraph of its own"),
+        ("| ![a](b.svg) |\n|---|", "a paragraph of its own"),
     ],
 )
 def test_a_mistake_in_a_deck_is_reported_with_its_line(tmp_path, mistake, message):
     with pytest.raises(NotebookError, match=f"deck.md, line 3: .*{re.escape(message)}"):
         slides_of(f"## A claim\n\n{mistake}\n", tmp_path)
+
+
+def test_an_invalid_formula_in_the_notes_is_reported_with_its_line(tmp_path):
+    with pytest.raises(NotebookError, match=r"line 3: .*not valid LaTeX"):
+        slides_of("## A claim\n### Notes\n$x^$", tmp_path)
+
+
+@pytest.mark.parametrize(
+    "form", ["`{}`", "`` ` {}``", "    {}", "- a\n  ```\n  {}\n  ```", "- a\n  ~~~\n  {}\n  ~~~", "- a\n\n      {}"]
+)
+def test_code_that_looks_like_a_link_or_a_formula_is_unchanged(tmp_path, form):
+    code = "handlers[kind](message) $x^$"
+    assert code in slides_of(f"## A claim\n\n{form.format(code)}\n", tmp_path)[1].body
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("$V[i](t)$", "V[i](t)"),
+        (r"5\$ or 6\$, \$x\$", "5$ or 6$, $x$"),
+        ("[Paxos](https://example.org/Paxos_(algorithm)) works", "Paxos works"),
+        ("| $|Q|$ |\n|---|", "|Q|"),
+    ],
+)
+def test_formulas_dollar_signs_and_links_keep_their_text(tmp_path, text, shown):
+    body = slides_of(f"## A claim\n\n{text}\n", tmp_path)[1].body
+    assert unescape(re.sub(r"<[^>]*>", "", body)).strip() == shown
+    assert "href" not in body
+
+
+def test_every_deck_that_matches_no_chapter_gets_a_warning(tmp_path, capsys):
+    (tmp_path / "slides").mkdir()
+    for name in ("07-the-cap-theorem", "07-cap", "cap", "README"):
+        (tmp_path / f"slides/{name}.md").write_text("## A claim")
+    write_decks(tmp_path, ROOT, ["07"], tmp_path)
+    assert re.findall(r"([\w-]+)\.md is not used", capsys.readouterr().err) == ["07-cap", "cap"]
 
 
 def test_a_deck_in_another_encoding_is_refused(tmp_path):
