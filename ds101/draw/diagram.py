@@ -88,3 +88,16 @@ class DiagramModel:
             f.ended_at - f.sent_at for f in self.message_paths if f.ended_at is not None and f.sent_at is not None
         )
         return max(LATE_FACTOR * latencies[len(latencies) // 2], 0.001) if latencies else 0.0
+
+    @cached_property
+    def restarts_after_interruption(self) -> frozenset[str]:
+        """The IDs of the restarts that follow a crash in a handler, whose attribute changes are not in the trace."""
+        interrupted: dict[str, bool] = {}
+        restarts = set()
+        for step in self.steps:
+            for event in step.events:
+                if event.kind == "crash":
+                    interrupted[event.node] = event.cause is not None
+                elif event.kind == "restart" and interrupted.get(event.node):
+                    restarts.add(event.id)
+        return frozenset(restarts)

@@ -125,7 +125,7 @@ def lines_of(items: Sequence[Item], model: DiagramModel) -> Iterator[Line]:
         elif isinstance(item, Fold):
             yield _fold_line(item, sum(line_counts.get(step.index, 0) for step in item.shown))
         else:
-            lines = list(_with_changes(list(_step_lines(item, shown, model.late, model.timed)), item))
+            lines = list(_with_changes(list(_step_lines(item, shown, model.late, model.timed)), item, model))
             line_counts[item.index] = len(lines)
             yield from lines
 
@@ -139,12 +139,13 @@ def _fold_line(fold: Fold, lines: int) -> Line:
     )
 
 
-def _with_changes(lines: Sequence[Line], step: Step) -> Iterator[Line]:
+def _with_changes(lines: Sequence[Line], step: Step, model: DiagramModel) -> Iterator[Line]:
     """Attach the attribute changes of a step to its first line, which describes what triggered the handler."""
     changes = [change for event in step.events if event.kind == "change" for change in describe_changes(event)]
     if changes and lines and lines[0].who != plain(step.lane):
         changes[0] = f"{plain(step.lane)}: {changes[0]}"
-    if changes and step.head.kind == "restart":
+    # After an interrupted handler, a change may be a value that the handler stored and the restart recovered.
+    if changes and step.head.kind == "restart" and step.head.id not in model.restarts_after_interruption:
         changes.append(RESTART_MARKER)
     for index, line in enumerate(lines):
         yield replace(line, changes=tuple(changes), step=step.head.id) if index == 0 else line

@@ -31,6 +31,9 @@ REPLAYS = [
     for release in RELEASES
     for saved in json.loads((release / "replays.json").read_bytes())
 ]
+# Release 0.9.0 labeled this value as forgotten, although the restart recovered it from storage.
+RECOVERY = "n1        ✗ crashed: SIGKILL during Request; restarts   charges {} → {'A': 1}"
+CORRECTED_STEPS = {f"{RECOVERY}   ← forgotten": RECOVERY}
 RENAMED = "If it was renamed or moved, add its old name to ds101/former_names.py."
 
 
@@ -132,7 +135,7 @@ def test_a_seed_still_produces_the_same_run(release):
 def test_a_replay_line_still_produces_the_same_steps(release, saved):
     parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
-    assert list(finding.steps) == saved["steps"]
+    assert list(finding.steps) == [CORRECTED_STEPS.get(step, step) for step in saved["steps"]]
     if "verdict" in saved:
         assert finding.verdict.name == saved["verdict"]
 
