@@ -45,7 +45,7 @@ def evaluate(check: Check, run: Run) -> CheckResult:
     summary = " ".join((check.__doc__ or "").split("\n\n")[0].split()) if hasattr(check, "__name__") else ""
     if verdict is not Verdict.HOLDS:
         headline = headline or f"{name} returned {returned!r}."
-    return CheckResult(verdict, headline, sentence=summary)
+    return CheckResult(verdict, headline, sentence=summary or name)
 
 
 def same_rule(check: Check, failure: CheckResult) -> Check:

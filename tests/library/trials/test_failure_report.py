@@ -403,3 +403,11 @@ def test_an_operation_that_cannot_be_linearized_has_a_cross_instead_of_a_number(
     assert "  1  ada  Write('A')\n  ✗  cem  Read() → 'B'" in text_of(result)
     assert "1  ada  Write" in html_of(result)
     assert "2  " not in html_of(result)
+
+
+def test_the_report_of_a_check_without_a_docstring_begins_with_its_name() -> None:
+    def single_vote(run: Run) -> Verdict:
+        return votes_once(run).verdict
+
+    counterexample = Counterexample.replay(ELECTION.line(), Forgetful, single_vote)
+    assert counterexample.text().splitlines()[0] == "✗ single_vote"
