@@ -17,7 +17,8 @@ def gradescope(
         typer.Option("--output", "-o", help="Zip file to write.", show_default="dist/LAB-gradescope.zip"),
     ] = None,
     visibility: Annotated[
-        Visibility, typer.Option(help="When students can see their scores and counterexamples.")
+        Visibility,
+        typer.Option(help=f"When students can see their scores and counterexamples: {', '.join(Visibility)}."),
     ] = Visibility.AFTER_PUBLISHED,
     timeout: Annotated[
         int,

@@ -11,7 +11,7 @@ import typer
 def slides(
     chapters: Annotated[
         list[str] | None,
-        typer.Argument(metavar="[CHAPTER]...", help="Chapters, such as 08. By default, all chapters are built."),
+        typer.Argument(metavar="CHAPTER", help="Chapters, such as 08. By default, all chapters are built."),
     ] = None,
     output: Annotated[
         Path | None, typer.Option(help="Folder for the decks. By default, build/slides in the course folder.")
