@@ -418,10 +418,12 @@ def confirm(question: str) -> bool:
 
 
 def warn_about_deadlines(course: Course, lab: str = "") -> None:
-    """Print the warnings about `deadlines.csv`, and about dates in the gradebook that are not used."""
+    """Print the warnings about `deadlines.csv`, unused dates in the gradebook, and missing submission times."""
     from autograder.grading.gradebook.nbgrader_scores import deadline_warnings
+    from autograder.grading.lms.export import missing_time_warnings
 
-    for warning in deadline_warnings(course, lab and course.lab(lab)):
+    lab = lab and course.lab(lab)
+    for warning in (*deadline_warnings(course, lab), *missing_time_warnings(course, lab)):
         typer.echo(warning, err=True)
 
 

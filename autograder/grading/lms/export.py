@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import RecordedSubmission, open_gradebook
-from autograder.grading.gradebook.deadlines import Rule, read_deadlines
+from autograder.grading.gradebook.deadlines import read_deadlines
 from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.late_penalty import raw_score
@@ -105,22 +105,40 @@ def current_grades(
     return grades, recorded
 
 
-def _lab_grades(directory: Directory, lab: str, recorded: Mapping[str, RecordedSubmission]) -> dict[str, LabGrade]:
-    """Return the grade of every student who has a submission, graded or not."""
+def missing_time_warnings(course: Course, lab: str = "") -> list[str]:
+    """Return a warning about late submissions whose penalty cannot be computed, for one lab or for all labs."""
+    with open_directory(course) as directory:
+        labs = [lab] if lab else sorted({upload.lab for upload in directory.uploads})
+        return [
+            f"Warning: the late penalty is missing in {name} for {', '.join(students)}, because Canvas does not say "
+            f"how late a submission is. Write the time, such as 2026-10-13 10:00 UTC, to "
+            f"{course.folder('submitted').name}/STUDENT/{name}/{TIMESTAMP}, and run `ds101 grade {short_name(name)}`."
+            for name in labs
+            if (students := _late_without_time(directory, name))
+        ]
+
+
+def _late_without_time(directory: Directory, lab: str) -> list[str]:
+    """Return the students whom Canvas marked late, and whose penalty depends on a time that is unknown."""
     deadlines = read_deadlines(directory.course)
     late = {owner for upload in directory.uploads if upload.lab == lab and upload.late for owner in upload.owners}
+    untimed = {row.student_id for row in submissions_of(directory.session, lab) if row.timestamp is None}
+    return [student for student in sorted(late & untimed) if (rule := deadlines.rule(lab, student)) and rule.percent]
+
+
+def _lab_grades(directory: Directory, lab: str, recorded: Mapping[str, RecordedSubmission]) -> dict[str, LabGrade]:
+    """Return the grade of every student who has a submission, graded or not."""
+    untimed = _late_without_time(directory, lab)
     grades = dict.fromkeys(submissions(directory.course.folder("submitted"), lab), LabGrade(held=True, reason=UNGRADED))
     for submission in submissions_of(directory.session, lab):
         student = submission.student_id
-        grades[student] = _grade(submission, recorded.get(student), deadlines.rule(lab, student), student in late)
+        grades[student] = _grade(submission, recorded.get(student), student in untimed)
     return grades
 
 
-def _grade(
-    submission: SubmittedAssignment, recorded: RecordedSubmission | None, rule: Rule | None, is_late: bool
-) -> LabGrade:
+def _grade(submission: SubmittedAssignment, recorded: RecordedSubmission | None, needs_time: bool) -> LabGrade:
     holds = [UNGRADED] if recorded and not recorded.digest else []
-    if is_late and submission.timestamp is None and rule and rule.percent:
+    if needs_time:
         holds.append(LATE_WITHOUT_TIME)
     reasons = [grade.reason for grade in recorded.grades.values() if grade.points is None] if recorded else []
     raw = sum(raw_score(notebook) for notebook in submission.notebooks)

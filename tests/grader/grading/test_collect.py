@@ -1,5 +1,6 @@
 """`collect` accounts for every file, and no submission or submission time is lost on the way to the export."""
 
+from contextlib import suppress
 from io import BytesIO
 from pathlib import Path
 from zipfile import ZipFile
@@ -196,6 +197,28 @@ def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course
     collect_files(course, files)
     grade(course)
     assert column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"] == "2"
+
+
+@pytest.mark.parametrize(
+    ("command", "lab"), [("grade", LAB), ("feedback", "lab01"), ("export", "lab01"), ("export", "")]
+)
+def test_commands_warn_while_a_late_penalty_cannot_be_computed(
+    course: Course, command: str, lab: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def warnings() -> str:
+        with suppress(typer.Exit):
+            getattr(commands, command)(lab)
+        return capsys.readouterr().err
+
+    monkeypatch.chdir(course.root)
+    collect_files(course, {f"voglida_LATE_5001_1_{NOTEBOOK}": 4, f"reyestom_5002_2_{NOTEBOOK}": 4})
+    grade(course)
+    assert "late penalty" not in warnings()
+    Path("deadlines.csv").write_text(DEADLINES)
+    assert f"the late penalty is missing in {LAB} for voglida, because" in warnings()
+    Path("submitted/voglida", LAB, "timestamp.txt").write_text("2026-10-13 10:00 UTC")
+    grade(course)
+    assert "late penalty" not in warnings()
 
 
 def test_saved_counterexamples_are_not_part_of_a_submission(course: Course) -> None:
