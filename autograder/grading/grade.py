@@ -24,7 +24,7 @@ from autograder.grading.lms.placement import reconcile_course
 from autograder.grading.locking import lock_course
 from autograder.grading.ordinary_course import ignored_settings
 from autograder.grading.progress import showing_progress
-from autograder.grading.reports.tables import INVALID_FOLDER, differences_table, grades_table, plain
+from autograder.grading.reports.tables import INVALID_FOLDER, differences_table, plain, print_grades
 from autograder.grading.run import GradingBatch, LazyWorkers, Tally, parallel_question_count, worker_count
 from autograder.grading.submissions.record import Recorder
 from autograder.grading.submissions.sinks import Sink, StagedResults, differences
@@ -93,7 +93,7 @@ def grade(
             if not options.regrade:
                 _show_regraded(source, before[source.key], graded, out)
             rows = {student: graded[student] for student in students if student in graded}
-            out.print(grades_table(source, rows, _invalid_folders(course, lab, options)))
+            print_grades(out, source, rows, _invalid_folders(course, lab, options))
             _print(out, [_summary(source.key, students, tally)])
             complete &= len(rows) == len(students)
             warnings += [*older_notebook_warnings(source, rows), *warnings_for(source, book)]

@@ -13,7 +13,7 @@ from nbgrader.converters import GenerateFeedback
 from nbgrader.converters.base import NbGraderException
 from nbgrader.coursedir import CourseDirectory
 from rich.console import Console
-from rich.table import Table
+from rich.table import Column, Table
 from traitlets.config import Config
 
 from autograder.grading.assignments.source import quiet
@@ -53,7 +53,8 @@ def write_pages(course: Course, lab: str, out: Console) -> dict[str, list[Path]]
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     converted = _generate(course, lab)
-    table = Table("Student", "Score", "Penalty", "Feedback", title=lab, title_justify="left")
+    columns = (Column(header, overflow="fold") for header in ("Student", "Score", "Penalty", "Feedback"))
+    table = Table(*columns, title=lab, title_justify="left")
     folder, names = course.folder("feedback"), course.notebook_names(lab)
     pages = {student: [folder / student / lab / f"{name}.html" for name in names] for student in students}
     pages = {student: own for student, own in pages.items() if converted.issuperset(own)}

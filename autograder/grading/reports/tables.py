@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
+from rich.console import Console
 from rich.markup import escape
 from rich.table import Table
 from rich.text import Text
@@ -15,32 +16,50 @@ from autograder.grading.submissions.sinks import Difference
 from ds101.labs.specification import display_name_of
 
 INVALID_FOLDER = "Not graded. Rename the folder to plain text of at most 128 bytes that does not start with a dot."
+DETAILS_WIDTH = 55  # With less room than this for the last three columns, Rich breaks their text inside words.
 
 
-def grades_table(source: Source, graded: dict[str, RecordedSubmission], invalid_names: Iterable[str] = ()) -> Table:
-    """Return a table with a row for each submission: its points by question, verdicts, and reasons for review."""
+def print_grades(
+    out: Console, source: Source, graded: dict[str, RecordedSubmission], invalid_names: Sequence[str] = ()
+) -> None:
+    """Print the table of grades. If it is too wide for the console, print the verdicts and notes below it."""
+    points = grades_table(source, graded, invalid_names, details=False)
+    if out.measure(points).maximum + DETAILS_WIDTH <= out.width:
+        out.print(grades_table(source, graded, invalid_names))
+        return
+    out.print(points)
+    for student, recorded in graded.items():
+        verdicts = _verdicts(source.lab, _grades(source, recorded))
+        for line in filter(None, [verdicts, *_review_notes(recorded).split("\n")]):
+            out.print(plain(f"{student}: {line}"), soft_wrap=True)
+    for name in invalid_names:
+        out.print(plain(f"{name}: {INVALID_FOLDER}"), soft_wrap=True)
+
+
+def grades_table(
+    source: Source, graded: dict[str, RecordedSubmission], invalid_names: Iterable[str] = (), *, details: bool = True
+) -> Table:
+    """Return a table with each submission's points by question and, with `details`, its verdicts, time and notes."""
     table = Table(title=escape(source.key), title_justify="left")
     table.add_column("Student", overflow="fold")
     names = [question.grade_id for question in source.questions]
     for question in source.questions:
-        table.add_column(f"{question.grade_id.removeprefix('check-')}\n(max {question.points:g})", justify="right")
+        title = f"{question.grade_id.removeprefix('check-')}\n(max {question.points:g})"
+        table.add_column(title, justify="right", overflow="fold")
     table.add_column("Total", justify="right")
-    table.add_column("Verdicts", overflow="fold", max_width=60)
-    table.add_column("Time (s)", justify="right")
-    table.add_column("Needs review / Notes", overflow="fold", max_width=60)
+    if details:
+        table.add_column("Verdicts", overflow="fold", max_width=60)
+        table.add_column("Time (s)", justify="right")
+        table.add_column("Needs review / Notes", overflow="fold", max_width=60)
     for student, recorded in graded.items():
-        grades = [recorded.grades[name] for name in names if name in recorded.grades]
+        grades = _grades(source, recorded)
         total = sum(grade.points or 0.0 for grade in grades)
         cells = [format_points(recorded.grades[name].points if name in recorded.grades else None) for name in names]
-        summary = (
-            f"{total:g}",
-            plain(_verdicts(source.lab, grades)),
-            f"{recorded.seconds:.1f}",
-            plain(_review_notes(recorded)),
-        )
-        table.add_row(plain(student), *cells, *summary)
+        summary = [_verdicts(source.lab, grades), f"{recorded.seconds:.1f}", _review_notes(recorded)] if details else []
+        table.add_row(plain(student), *cells, f"{total:g}", *map(plain, summary))
     for name in invalid_names:
-        table.add_row(plain(name), *("-" for _ in names), "-", "", "", INVALID_FOLDER)
+        summary = ["", "", INVALID_FOLDER] if details else []
+        table.add_row(plain(name), *("-" for _ in names), "-", *summary)
     return table
 
 
@@ -63,6 +82,10 @@ def format_points(value: float | None) -> str:
 def plain(text: str) -> Text:
     """Return text that Rich prints literally, with no markup and no control characters."""
     return Text("".join(character if character.isprintable() or character == "\n" else "�" for character in text))
+
+
+def _grades(source: Source, recorded: RecordedSubmission) -> list[RecordedGrade]:
+    return [recorded.grades[question.grade_id] for question in source.questions if question.grade_id in recorded.grades]
 
 
 def _verdicts(lab: str, grades: Iterable[RecordedGrade]) -> str:

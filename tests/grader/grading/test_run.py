@@ -13,6 +13,7 @@ from grading_course import calls, make_course, recorded, released, run, scores, 
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
 from nbgrader.apps.baseapp import NbGrader
+from rich.console import Console
 
 from autograder.commands import confirm
 from autograder.grading.assignments.edits import name_of
@@ -28,7 +29,8 @@ from autograder.grading.gradebook.database import (
     open_gradebook,
 )
 from autograder.grading.lms.export import export
-from autograder.grading.reports.tables import grades_table
+from autograder.grading.reports.feedback import feedback
+from autograder.grading.reports.tables import INVALID_FOLDER, grades_table, print_grades
 from autograder.grading.submissions import prepare
 from autograder.grading.workers import local_workers
 from autograder.grading.workers.interface import ClusterError
@@ -281,6 +283,26 @@ def test_the_table_separates_property_names_and_does_not_repeat_notes(course: Co
     verdicts, _, notes = (str(*column.cells) for column in table.columns[-3:])
     assert verdicts == "broken: at most once, without storage; echo service"
     assert notes == "check-serve: The kernel died.\nA note."
+
+
+def test_the_results_have_no_broken_words_at_any_terminal_width(course: Course) -> None:
+    reason, verdicts = "The notebook is truncated or corrupted.", (("arbitrary segmentation", "inconclusive"),)
+    grades = {"check-decoder": RecordedGrade("check-decoder", [], None, 11.0, verdicts, reason, 1, 1, False)}
+    graded = {"ada.lovelace": RecordedSubmission("ada.lovelace", "", "", (), 1.0, grades)}
+    words = f"ada.lovelace .bob exchange check-decoder inconclusive segmentation {reason} {INVALID_FOLDER}".split()
+    with open_source(course, LAB) as source:
+        for width in range(70, 201, 3):
+            output = io.StringIO()
+            print_grades(Console(width=width, file=output), source, graded, [".bob"])
+            assert [word for word in words if word not in output.getvalue()] == [], width
+
+
+def test_the_list_of_feedback_pages_is_not_truncated_in_a_narrow_terminal(course: Course) -> None:
+    submit(course, "ada.lovelace")
+    run(course)
+    output = io.StringIO()
+    assert feedback(course, LAB, Console(width=80, file=output))
+    assert f"feedback/ada.lovelace/{LAB}/{LAB}.html" in re.sub(r"[\s│]", "", output.getvalue())
 
 
 def test_grading_one_student_for_the_first_time_needs_no_confirmation(course: Course) -> None:
