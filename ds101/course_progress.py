@@ -25,6 +25,7 @@ EXERCISE_MARKER = "# your turn"
 # Most checks in the chapters of early releases print no verdict, so their exercises could never count as solved.
 GIVES_VERDICT = re.compile(r"Solved|check\w*\(|explore\(")
 SOLVED = re.compile(r"\bSolved\b|^Exploration\(holds", re.M)
+PACKAGED_CHAPTERS = Path(__file__).parent / "material/course"  # This exists only in a built package.
 
 Cell = dict[str, Any]
 
@@ -64,9 +65,10 @@ def progress(folder: Path, chapters: str) -> list[Part]:
     Returns:
         The chapters and labs in the order of the course map, followed by any that are not in the map.
     """
+    originals = PACKAGED_CHAPTERS if chapters == "course" else folder / "course"
     versions: dict[str, list[Part]] = {}
     for path in [*sorted((folder / chapters).glob("[0-9][0-9]-*.ipynb")), *sorted(folder.glob("labs/lab*/lab*.ipynb"))]:
-        part = _lab(path) if path.name.startswith("lab") else _chapter(path, path.name[:2])
+        part = _lab(path) if path.name.startswith("lab") else _chapter(path, path.name[:2], originals / path.name)
         versions.setdefault(part.name, []).append(part)
     best = {name: max(parts, key=_completeness) for name, parts in versions.items()}
     mapped = [replace(best.pop(name), title=unit.title) for name, unit in course_map(folder).items() if name in best]
@@ -83,20 +85,37 @@ def _completeness(part: Part) -> tuple[bool, float, int]:
     return part.is_done, part.achieved / max(part.total, 1), part.total
 
 
-def _chapter(path: Path, name: str) -> Part:
+def _chapter(path: Path, name: str, original: Path | None = None) -> Part:
+    """Count the executed cells, and also the unsolved exercises if the path of the original chapter is given."""
     cells = _cells(path)
-    code = [cell for cell in cells if cell["cell_type"] == "code" and cell["source"]]
+    code = _code_cells(cells)
     executed = sum(bool(cell.get("execution_count")) for cell in code)
-    return Part(name, _title(cells), executed, len(code), unsolved=_unsolved(code) if name.isdigit() else 0)
+    return Part(name, _title(cells), executed, len(code), unsolved=_unsolved(code, original) if original else 0)
 
 
-def _unsolved(code: list[Cell]) -> int:
-    """Count the exercises whose check, which is the next code cell, has not approved the student's answer."""
-    return sum(
-        not any(map(SOLVED.search, _plain_outputs(check)))
+def _unsolved(code: list[Cell], original: Path) -> int:
+    """Count the exercises whose check has not approved the student's answer.
+
+    An answer usually replaces the marked line, so checks are recognized by their cell IDs in the original chapter.
+    The markers still identify the checks in a chapter that was renamed or that comes from an earlier release.
+    """
+    ids = {check["id"] for check in _marked_checks(_code_cells(_cells(original))) if "id" in check}
+    marked = _marked_checks(code)
+    checks = (cell for cell in code if cell.get("id") in ids or cell in marked)
+    return sum(not any(map(SOLVED.search, _plain_outputs(check))) for check in checks)
+
+
+def _marked_checks(code: list[Cell]) -> list[Cell]:
+    """Return the check of each marked exercise, which is the next code cell."""
+    return [
+        check
         for exercise, check in pairwise(code)
         if EXERCISE_MARKER in "".join(exercise["source"]) and GIVES_VERDICT.search("".join(check["source"]))
-    )
+    ]
+
+
+def _code_cells(cells: list[Cell]) -> list[Cell]:
+    return [cell for cell in cells if cell["cell_type"] == "code" and cell["source"]]
 
 
 def _lab(path: Path) -> Part:

@@ -1,8 +1,11 @@
 """`ds101 progress` and the summary line at the top of each chapter reflect the student's saved notebooks."""
 
 import json
+import shutil
+from pathlib import Path
 
 import pytest
+from paths import ROOT
 
 import ds101.start
 from ds101.course_progress import progress, summary_line
@@ -111,3 +114,30 @@ def test_running_every_cell_does_not_complete_a_chapter_with_an_unsolved_exercis
     (part,) = progress(tmp_path, "course")
     assert part.is_done == is_done
     assert str(part).endswith("cells" if is_done else "1 exercise to solve")
+
+
+@pytest.mark.parametrize("chapters", ["my-chapters", "course"], ids=["clone", "package"])
+@pytest.mark.parametrize("edit", ["remove the marker", "insert a cell"])
+def test_an_edited_exercise_is_unsolved_until_its_check_approves(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, chapters: str, edit: str
+) -> None:
+    for name in {"course", chapters}:
+        shutil.copytree(ROOT / "course", tmp_path / name)
+    if chapters == "course":
+        monkeypatch.setattr("ds101.course_progress.PACKAGED_CHAPTERS", ROOT / "course")
+    before = [part.unsolved for part in progress(tmp_path, chapters)]
+    assert min(before) > 0
+
+    notebooks = {path: json.loads(path.read_bytes())["cells"] for path in (tmp_path / chapters).glob("*.ipynb")}
+    for path, cells in notebooks.items():
+        for exercise in [cell for cell in cells if "# your turn" in "".join(cell["source"])]:
+            if edit == "remove the marker":
+                exercise["source"] = "a_wrong_answer()"
+            else:
+                cells.insert(cells.index(exercise) + 1, {"cell_type": "code", "source": "1", "execution_count": 1})
+        path.write_text(json.dumps({"cells": cells}))
+    assert [part.unsolved for part in progress(tmp_path, chapters)] == before
+
+    for path, cells in notebooks.items():
+        path.write_text(json.dumps({"cells": [cell | {"outputs": [{"text": "Solved!"}]} for cell in cells]}))
+    assert all(part.is_done for part in progress(tmp_path, chapters))
