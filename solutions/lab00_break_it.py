@@ -428,9 +428,10 @@ check("lab00", Door)
 # One run proves little, so always finish with the whole check.
 # </details>
 #
-# To go through one step line by line, pass its number, as in `check("lab00", Door, pdb=3)`. This replays the last failing
-# run and stops at step 3 in `pdb`, Python's own debugger. Type `n` for the next line, `p self.capacity` to print a value,
-# and `c` to continue. This works in Jupyter, but not on the course's website.
+# While a check is failing, you can also go through one step line by line. To try this, put the bug back and run the whole
+# check. Then run `check("lab00", Door, pdb=3)`, which replays the last failing run and stops at step 3 in `pdb`, Python's own
+# debugger. Type `n` for the next line, `p self.capacity` to print a value, and `c` to continue. This works in Jupyter, but
+# not on the course's website.
 
 # %% [markdown]
 # ## Reflection
