@@ -314,7 +314,12 @@ def _find_notebook(lab: str) -> Path:
 
     pattern = f"{find_lab(lab).name}-*.ipynb"
     for folder in (Path.cwd(), *Path.cwd().parents, default_folder()):
-        for notebook in (*sorted(folder.glob(pattern)), *sorted(folder.glob(f"labs/*/{pattern}"))):
+        nearby, in_labs = list(folder.glob(pattern)), list(folder.glob(f"labs/*/{pattern}"))
+        if nearby or in_labs:
+            # The original is named after its folder, and a copy's name usually has a suffix such as "-Copy1".
+            notebook = min(nearby or in_labs, key=lambda path: (path.stem != path.parent.name, path.stem, path))
+            if len(nearby + in_labs) > 1:
+                typer.echo(f"Checking {notebook}. To check another copy of this lab, specify its file.", err=True)
             return notebook
     if enclosing_course():
         raise Mistake(f"Specify the file to check, such as the notebook in solutions/{pattern.removesuffix('.ipynb')}.")
