@@ -17,7 +17,7 @@ If scripts are blocked, a static diagram is shown instead.
 - web/              the JavaScript viewer: model.js decodes the run, layout.js places the nodes, ring.js, sides.js and
   lanes.js draw them with pen.js, scene.js assembles the picture, view.js adds the controls, logs.js adds the
   replicated logs, actions.js has a live view's menus, live.js and link.js talk to the kernel,
-  and keep.js preserves the notebook's active cell
+  and keep.js preserves the notebook's active cell and its shortcut for saving
 """
 
 from ds101.live.live import Live

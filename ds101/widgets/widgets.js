@@ -114,6 +114,7 @@ for (const host of document.querySelectorAll(".ds101-widget:not([data-begun])"))
   host.dataset.begun = "yes";
   show(host.dataset.form);
   keepPlace(host);
+  keepSaveShortcut(host);
   followPartition(host, say);
   host.addEventListener("keydown", (event) => event.stopPropagation()); // Arrow keys select a choice, not another cell.
   host.addEventListener("click", onAction);

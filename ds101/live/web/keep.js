@@ -27,3 +27,12 @@ function keepPlace(host) {
     true,
   );
 }
+
+// The notebook ignores every key that is pressed inside `host`, so Ctrl+S and Cmd+S are repeated outside it.
+function keepSaveShortcut(host) {
+  const forward = (event) => {
+    if (!(event.ctrlKey || event.metaKey) || event.keyCode !== 83) return; // JupyterLab also identifies S by keyCode.
+    if (!host.parentNode.dispatchEvent(new KeyboardEvent("keydown", event))) event.preventDefault();
+  };
+  host.addEventListener("keydown", forward, true);
+}

@@ -279,7 +279,9 @@ class Run {
     if (row < 0) return "Nothing has happened yet.";
     const type = this.type[row],
       text = this.text[row] ? ` (${this.text[row]})` : "";
-    const at = this.tape.timed ? `${(1000 * this.at[row]).toPrecision(4)} ms: ` : "";
+    // toPrecision would use an exponent for a very large or very small number.
+    const ms = 1000 * this.at[row],
+      at = this.tape.timed ? `${ms < 1 ? ms.toFixed(3) : ms < 1000 ? ms.toPrecision(4) : ms.toFixed(0)} ms: ` : "";
     const descriptions = {
       deliver: `${this.dst[row]} receives ${type}${text} from ${this.src[row]}`,
       drop: `${type} from ${this.src[row]} to ${this.dst[row]} is lost`,

@@ -36,6 +36,7 @@ class View extends Scene {
     this.playing = false;
     Object.assign(host, { run, view: this }); // This exposes them to tests and the browser console.
     keepPlace(host);
+    keepSaveShortcut(host);
     Object.assign(this.frame, {
       tabIndex: 0,
       role: "group",
