@@ -86,6 +86,7 @@ def _configure_autograding(c: Config) -> None:
     c.Execute.kernel_name = "ds101-graded"
     c.Execute.timeout = 60  # Seconds per cell. A check cell only passes the solution on and does not wait for a result.
     c.Execute.iopub_timeout = 60  # Seconds. Output can be delayed on a busy machine, which must not fail the run.
+    c.Validator.Execute.timeout = 600  # Seconds per cell. Validation runs the checks, which are slow on some machines.
 
     # Scores come from the judge and late penalties from deadlines.csv, so `nbgrader autograde` and formgrader's
     # Autograde button record the same grades as `ds101 grade`.

@@ -67,7 +67,7 @@ class SandboxProvisioner(LocalProvisioner):
             ["/bin/sh", "-c", STARTUP_SCRIPT, "sh", SUBMITTED_FILES, *cmd],
             folder=self.private.path / "run",
             readable=[*library_mounts(), (self.private.path / "given", SUBMITTED_FILES)],
-            environment={"PYTHONPATH": "/course", "DS101_GRADING": "1", "NBGRADER_EXECUTION": "autograde"},
+            environment={"PYTHONPATH": "/course", **_mode_variables()},
             limits=Limits(memory=self.memory, processes=self.processes, file=self.file, disk=self.disk),
             isolation=cast(Isolation, self.isolation),
         )
@@ -95,6 +95,13 @@ class SandboxProvisioner(LocalProvisioner):
         if self.private is not None:
             self.private.remove()
             self.private = None
+
+
+def _mode_variables() -> dict[str, str]:
+    """Return the variables that select what `check` does. Validation has no judge, so its kernel runs the checks."""
+    if os.environ.get("NBGRADER_EXECUTION") == "validate":
+        return {"NBGRADER_VALIDATING": "1", "NBGRADER_EXECUTION": "validate"}
+    return {"DS101_GRADING": "1", "NBGRADER_EXECUTION": "autograde"}
 
 
 def copy_files(source: Path, target: Path, max_bytes: int) -> None:

@@ -37,6 +37,7 @@ c.CourseDirectory.course_id = {course_id!r}
 c.Exchange.root = os.environ.get("DS101_EXCHANGE", str(root / "exchange"))
 # Your labs stay in labs/: `submit` reads them from there, and `fetch_feedback` saves the feedback next to them.
 c.Exchange.assignment_dir = str(root / "labs")
+c.Validator.Execute.timeout = 600  # Seconds per cell. Validation runs the checks, which are slow on some machines.
 """
 
 

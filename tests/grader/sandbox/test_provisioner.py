@@ -361,3 +361,23 @@ def test_stock_nbgrader_runs_submissions_in_the_sandbox(tmp_path):
     outputs = [output.text for cell in graded.cells if cell.cell_type == "code" for output in cell.outputs]
     assert outputs == ["found {} ['notes.txt'] 1\n"]
     assert graded.metadata.kernelspec.name == "python3"
+
+
+@pytest.mark.extended
+def test_nbgrader_validate_runs_the_checks_in_the_sandbox(tmp_path):
+    shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
+    name = "lab05-logical-clocks"
+    for folder in ("solutions", "labs"):
+        notebook = nbformat.read(ROOT / folder / name / f"{name}.ipynb", as_version=4)
+        is_graded = [cell.metadata.get("nbgrader", {}).get("grade") for cell in notebook.cells]
+        del notebook.cells[is_graded.index(True) + 1 :]
+        check = notebook.cells[-1]
+        check.source = f"import os\nassert not os.path.exists({str(tmp_path)!r})\n{check.source}"
+        nbformat.write(notebook, tmp_path / f"{folder}.ipynb")
+    command = [sys.executable, "-m", "nbgrader", "validate", "--Validator.ignore_checksums=True"]
+    solved, unsolved = (
+        subprocess.run([*command, file], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+        for file in ("solutions.ipynb", "labs.ipynb")
+    )
+    assert "Success!" in solved
+    assert "VALIDATION FAILED ON 1 CELL" in unsolved
