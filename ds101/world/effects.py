@@ -80,6 +80,8 @@ def outgoing(receivers: Sequence[str], message: Message, nodes: Collection[str])
         Mistake: If an address is invalid or the message cannot be encoded.
     """
     if not isinstance(message, Message):
+        if isinstance(message, type) and issubclass(message, Message):
+            raise Mistake(f"{message.__name__} is a class. Send an instance of it, as in {message.__name__}(...).")
         raise Mistake(
             f"{message!r} can't be sent, because it is not a Message. "
             "Define `class Name(Message): ...` and send an instance of it."

@@ -525,6 +525,9 @@ def test_an_invalid_receiver_or_message_is_rejected_by_send():
     assert error_from(lambda: encode_for_sending(Ping(), "n1", ("n1",))).startswith(
         "'n1' can't be sent, because it is not a Message."
     )
+    assert error_from(lambda: encode_for_sending("n1", Ping, ("n1",))) == (
+        "Ping is a class. Send an instance of it, as in Ping(...)."
+    )
     for address in (None, 3, ["n1"], "ada", "ada.", ".7", ""):
         error = error_from(lambda address=address: encode_for_sending(address, Ping(), ("n1",)))
         assert error.startswith(f"send({address!r}, ...) has an unknown receiver.")
