@@ -10,7 +10,7 @@ Stored grades stay current for as long as the version stays the same. Version 1 
 FIRST_VERSION = 1
 VERSIONS = {
     "lab01": 3,
-    "lab02": 3,
+    "lab02": 4,
     "lab03": 3,
     "lab04": 2,
     "lab05": 3,
@@ -20,8 +20,8 @@ VERSIONS = {
     "lab09": 3,
     "lab10": 3,
     "lab11": 5,
-    "lab12": 3,
-    "lab13": 4,
+    "lab12": 4,
+    "lab13": 5,
 }
 
 

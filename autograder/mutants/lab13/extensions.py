@@ -228,6 +228,32 @@ class Store(Store):
 """,
 )
 
+# The leader pipelines its entries until a follower rejects one, and then backs up by one entry per heartbeat.
+PIPELINING_WITH_SLOW_BACKTRACKING = after_task(
+    "leader",
+    """
+class Leader(Leader):
+    def lead(self):
+        self.probing = set(self.peers)
+        super().lead()
+
+    def send_entries(self, peer):
+        super().send_entries(peer)
+        if peer not in self.probing:
+            self.next_index[peer] = self.entries.last_index + 1
+
+    def hear(self, reply, follower):
+        if self.role != "leader" or reply.term != self.term:
+            super().hear(reply, follower)
+        elif reply.success:
+            self.probing.discard(follower)
+            super().hear(reply, follower)
+        else:
+            self.probing.add(follower)
+            self.next_index[follower] = max(self.match_index[follower] + 1, self.next_index[follower] - 1)
+""",
+)
+
 # This is no technique. It sends useless messages with a term in them, wherever they could distract a check.
 EXTRA_MESSAGES = after_task(
     "follower",

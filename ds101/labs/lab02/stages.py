@@ -125,7 +125,7 @@ VOLATILE_GROWTH = _growth("VolatileServer", "a thousand rides")
 VOLATILE_ALONE = SimulationStage(
     "VolatileServer, simulation",
     _with_readers("VolatileServer", relays=True),
-    TrialGenerator(systems.volatile_server_alone, 50, crash_share=0.3),
+    TrialGenerator(systems.volatile_server_alone, 150, crash_share=0.3),
     display_name="simulated faults, server only",
     shrinking=READER_SHRINKING,
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from ds101.explorer import View
-from ds101.labs.lab12.given import HeartbeatReply
+from ds101.labs.lab12.given import HeartbeatReply, RequestVote
 from ds101.labs.lab12.harness.nodes import FAST, SLOW, among_peers, whole_cluster
 from ds101.labs.lab12.scenarios.systems import contested_elections, one_node, real_processes, recovery, smaller_actions
 from ds101.labs.specification import Stage
@@ -36,6 +36,11 @@ def _heartbeat_answered(view: View) -> bool:
     return bool(view.sent(HeartbeatReply))
 
 
+def student_campaigned(view: View) -> bool:
+    """Return whether n2, which runs the student's code in every search of `Raft`, has started an election."""
+    return any(request.src == "n2" for request in view.sent(RequestVote))
+
+
 VOTER_STAGES = (
     ModelCheckStage(
         "a voter among rivals",
@@ -56,6 +61,13 @@ CANDIDATE_STAGES = (
 )
 
 ONE_NODE = _alone("Raft", 120, {"a follower": "follower", "a leader": "leader"})
+# Random trials rarely crash a node between two storage writes and then let a rival request its vote in the old term.
+RAFT_AS_VOTER = ModelCheckStage(
+    "Raft among rivals",
+    partial(among_peers, settings={"cast": "Raft and rivals"}),
+    options={"timers": 3, "crashes": 1, "prunes": student_campaigned},
+    display_name="model checking, one node with competing candidates",
+)
 CONTESTED = SimulationStage(
     "contested elections",
     configured(whole_cluster),
@@ -92,3 +104,4 @@ EXPLORED = tuple(
 
 TIMED_STAGES = (ONE_NODE, CONTESTED, RECOVERY, REAL)
 SAFETY_STAGES: tuple[Stage, ...] = (ONE_NODE, CONTESTED, *EXPLORED, RECOVERY, REAL)
+SINGLE_VOTE_STAGES: tuple[Stage, ...] = (ONE_NODE, CONTESTED, RAFT_AS_VOTER, *EXPLORED, RECOVERY, REAL)

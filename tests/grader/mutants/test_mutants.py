@@ -10,7 +10,8 @@ from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutant
 from autograder.mutants.agreement import compare, disagreements, is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers
-from autograder.mutants.score import MIN_CAUGHT, SIMULATION, scores, stale, uncaught
+from autograder.mutants.score import IN_MEMORY, MIN_CAUGHT, SIMULATION, scores, stale, uncaught
+from ds101.labs import judge
 from ds101.labs.specification import Effort, find_lab
 from ds101.trials.trial import NO_FAULTS
 from ds101.verdict import Verdict
@@ -95,6 +96,19 @@ def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(lab: str)
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
 def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(lab: str) -> None:
     assert [messages for messages in disagreements(mutants_of(lab)) if messages] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("lab", "name", "title"),
+    [
+        ("lab02", "incarnation stored late", "failed is final, without storage"),
+        ("lab12", "stores in two writes", "one vote a term"),
+    ],
+)
+def test_the_notebook_finds_a_rare_consequence_of_a_storage_bug(lab: str, name: str, title: str) -> None:
+    report = judge(lab, *mutant_named(lab, name).parts(), only=title, worlds=IN_MEMORY)
+    assert report.broken == {title}
 
 
 @pytest.mark.slow

@@ -14,13 +14,16 @@ from autograder.mutants import Mutant, mutants_of
 from autograder.mutants.lab12 import extensions as lab12
 from autograder.mutants.lab12.extensions import after_task
 from autograder.mutants.lab13 import extensions as lab13
-from ds101 import Simulation
+from ds101 import Call, Simulation
 from ds101.checks.result import CheckResult
 from ds101.labs import judge
 from ds101.labs.lab13 import LAB, Reply, Request, ask
 from ds101.labs.lab13.analysis import rules
+from ds101.labs.lab13.analysis.progress import check_replication
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
 from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer, with_expiry
+from ds101.labs.lab13.harness.nodes import FAST
+from ds101.labs.lab13.harness.peers import SetReachable
 from ds101.labs.lab13.scenarios.divergent_logs import RELAY
 from ds101.labs.lab13.stages import (
     DIVERGENT_FOLLOWER,
@@ -34,7 +37,7 @@ from ds101.labs.lab13.stages import (
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run
-from ds101.trials.trial import NO_FAULTS
+from ds101.trials.trial import NO_FAULTS, Trial
 from ds101.verdict import Verdict
 
 Edits = dict[str, str]
@@ -84,6 +87,21 @@ def test_lab13_accepts_an_extension_among_test_peers(name: str, count: Callable[
                 assert result.verdict is not Verdict.BROKEN, (prop.title, result.headline, trial.line())
                 held |= {prop.display_name} if result.verdict is Verdict.HOLDS else set()
         assert held >= {prop.display_name for prop in properties} - {"majority availability"}
+
+
+@pytest.mark.parametrize(("heartbeats", "verdict"), [(35, Verdict.INCONCLUSIVE), (60, Verdict.HOLDS)])
+def test_backing_up_over_pipelined_entries_counts_as_progress(heartbeats: int, verdict: Verdict) -> None:
+    calls = [
+        Call("n2", SetReachable(False), after=3 * FAST.max_timeout),
+        *(Call("n1", Request("ada", number, "x")) for number in range(1, 41)),
+        Call("n2", SetReachable(True), after=FAST.heartbeat),
+        Call("n3", SetReachable(True), after=heartbeats * FAST.heartbeat),
+    ]
+    workload = {"ada": [replace(call, timeout=FAST.heartbeat / 2) for call in calls]}
+    trial = Trial(None, 1, workload=workload, settings=FAST.settings(roles=("student", "rival", "rival")))
+    run = LEADER.run(nodes_for(LEADER, parts_with("lab13", lab13.PIPELINING_WITH_SLOW_BACKTRACKING)), trial)
+    result = check_replication(run, run.history[-2].began, run.history[-1].began)
+    assert result.verdict is verdict, result.headline
 
 
 @pytest.mark.parametrize("name", STICKY)

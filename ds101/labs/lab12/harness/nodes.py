@@ -18,6 +18,7 @@ SLOW: Settings = {"ELECTION_TIMEOUT": (0.4, 0.9), "HEARTBEAT_INTERVAL": 0.1}
 # Each cast lists the nodes from n1 on. A string is the name of the student's part.
 CASTS: dict[str, tuple[str | type[Node], ...]] = {
     "rivals": (scripted.Rival, "Voter", scripted.LateRival, scripted.Rival, scripted.LateRival),
+    "Raft and rivals": (scripted.Rival, "Raft", scripted.LateRival, scripted.Rival, scripted.LateRival),
     "equal logs": (scripted.Rival, scripted.Rival, scripted.LateRival, "Voter", scripted.LateRival),
     "three": ("Candidate", scripted.EvenTermSupporter, scripted.StalePeer),
     "four": ("Candidate", scripted.Supporter, scripted.EvenTermSupporter, scripted.HarnessPeer),

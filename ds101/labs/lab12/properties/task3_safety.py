@@ -11,16 +11,18 @@ from ds101.labs.lab12.analysis.leadership import reigns
 from ds101.labs.lab12.analysis.rules import Rule
 from ds101.labs.lab12.analysis.violations import MESSAGES, check_rules, protocol_events
 from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
-from ds101.labs.lab12.stages import SAFETY_STAGES, TIMED_STAGES
+from ds101.labs.lab12.stages import SAFETY_STAGES, SINGLE_VOTE_STAGES, TIMED_STAGES, student_campaigned
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.verdict import Verdict
+
+NO_ELECTION = "Your nodes held no election."
 
 
 def _unless_among_peers(run: Run | View, result: CheckResult) -> CheckResult:
     """Discard a result that holds in a run with test peers, because the votes and heartbeats may all be theirs."""
     has_peers = isinstance(run, Run) and any(issubclass(node, HarnessPeer) for node in run.classes.values())
-    return inconclusive("Your nodes held no election.") if has_peers and result.verdict is Verdict.HOLDS else result
+    return inconclusive(NO_ELECTION) if has_peers and result.verdict is Verdict.HOLDS else result
 
 
 @property_of(
@@ -30,14 +32,17 @@ def _unless_among_peers(run: Run | View, result: CheckResult) -> CheckResult:
     display_name="one vote per term",
     hint=ballots.ONE_VOTE.hint,
     needs=("Raft",),
-    stages=SAFETY_STAGES,
+    stages=SINGLE_VOTE_STAGES,
     trace_filter=protocol_events,
 )
 def one_vote_per_term(run: Run | View) -> CheckResult:
     """A node votes for at most one candidate per term, counting a vote for itself, even across crashes. It may repeat
     that vote.
     """
-    return _unless_among_peers(run, ballots.check_single_votes(run))
+    result = ballots.check_single_votes(run)
+    if not isinstance(run, Run) and result.verdict is Verdict.HOLDS and not student_campaigned(run):
+        return inconclusive(NO_ELECTION)  # The votes may all be those of rivals.
+    return _unless_among_peers(run, result)
 
 
 @property_of(

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from ds101.checks.result import CheckResult, broken, first_broken, holds, inconclusive
 from ds101.labs.lab13.analysis import rules
 from ds101.labs.lab13.analysis.committed_log import READ_RULE
-from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor
+from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Sent
 from ds101.labs.lab13.given import Reply
 from ds101.labs.lab13.harness.nodes import Timing
 from ds101.labs.lab13.scenarios.systems import AUDITOR, RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
@@ -26,6 +28,22 @@ def responsive(leadership: Leadership, begin: Seconds, end: Seconds) -> list[str
     return [node for node, replies in leadership.replies.items() if any(begin <= reply.at <= end for reply in replies)]
 
 
+def _last_new_position(messages: list[Sent]) -> Seconds:
+    """Return when a leader last tried a new position in a follower's log, or backed up to one for the first time.
+
+    A leader that pipelines its entries passes each position twice: when it sends the entry, and when it backs up after
+    the entry was lost. Further visits are not progress, because a leader that is stuck in a cycle makes them forever.
+    """
+    tried: dict[int, Seconds] = {}
+    backed_up: dict[int, Seconds] = {}
+    for message in messages:
+        tried.setdefault(message.previous, message.at)
+    for earlier, message in pairwise(messages):
+        if message.previous < earlier.previous:
+            backed_up.setdefault(message.previous, message.at)
+    return max([*tried.values(), *backed_up.values()], default=0.0)
+
+
 def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
     """Check that the leader has finished replicating, or is still making progress, after a fault-free interval."""
     monitor, heartbeat = run.analysis(Monitor), Timing.of(run.settings).heartbeat
@@ -37,11 +55,10 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
     last = committed = 0
     progress_at = max(begin, leadership.began)
     for node, messages in leadership.sent.items():
-        tried: set[int] = set()
-        for message in (message for message in messages if message.at < end):
-            progress_at = progress_at if message.previous in tried else max(progress_at, message.at)
+        sent = [message for message in messages if message.at < end]
+        progress_at = max(progress_at, _last_new_position(sent))
+        for message in sent:
             last, committed = max(last, message.end), max(committed, message.commit)
-            tried.add(message.previous)
         for reply in leadership.replies.get(node, ()):
             if reply.at < end and reply.body["success"] and reply.body["index"] > matched.get(node, 0):
                 matched[node], progress_at = reply.body["index"], max(progress_at, reply.at)
