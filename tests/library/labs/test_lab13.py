@@ -195,6 +195,18 @@ def test_an_old_entry_is_committed_only_together_with_an_entry_from_the_leaders_
     assert "only 1 of 3 nodes" in alone.headline
 
 
+@pytest.mark.parametrize(("candidate", "term", "verdict"), [("n1", 3, HOLDS), ("n1", 2, BROKEN), ("n2", 3, BROKEN)])
+def test_a_vote_that_a_crash_kept_from_being_sent_may_be_repeated(candidate: str, term: int, verdict: Verdict) -> None:
+    builder = TraceBuilder(NODES)
+    interrupted = builder.message(candidate, "n3", RequestVote(term, 0, 0))
+    builder.event("crash", "n3", cause=interrupted)
+    builder.event("restart", "n3")
+    exchange(builder, *elected("n1", "n2", 3))
+    exchange(builder, "n1", "n3", sends(3, (0, 0), 3), AppendReply(3, True, 1))
+    exchange(builder, *elected("n1", "n3", 3))
+    assert Monitor(run_of(builder)).result(Rule.LOG).verdict is verdict
+
+
 def test_violations_of_election_safety_are_reported() -> None:
     assert "1 of 3 votes" in election_safety.check(led(("n1", "n2", sends(3, (0, 0))))).headline
     twice = led(elected("n1", "n3", 3), elected("n2", "n3", 3))

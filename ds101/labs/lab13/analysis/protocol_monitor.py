@@ -91,10 +91,17 @@ class _Node:
     leadership: Leadership | None = None
     delivery: _Delivery | None = None
     last_message: str = ""  # The ID of the latest delivery of a Raft message or a request.
+    # The candidates, with their terms, whose logs were up to date when a request arrived. The node may have stored its
+    # vote and crashed before sending it, so the first Vote in the trace can be a repetition, after its log has grown.
+    eligible: set[tuple[str, int]] = field(default_factory=set)
 
     @property
     def last(self) -> Position:
         return Position(*max(self.log.items()))
+
+    def is_ahead_of(self, request: Body) -> bool:
+        """Return whether the node's log is certainly more up to date than the one in a vote request."""
+        return (request["last_log_term"], request["last_log_index"]) < (self.last.term, self.last.at)
 
 
 def _positions(body: Body) -> list[Position]:
@@ -226,6 +233,8 @@ class Monitor:
             self._receive_entries(node, event)
         elif event.type == "RequestVote":
             self._candidacies[event.node, event.src] = body
+            if not node.is_ahead_of(body):
+                node.eligible.add((event.src, body["term"]))
             self._may_adopt(node, event, body["term"])  # With leader stickiness, the node ignores the request.
         elif event.type in self._own_types:
             node.received_own = True
@@ -307,7 +316,7 @@ class Monitor:
             self._report(
                 Rule.ELECTION, rules.ONE_VOTE, event, f"voted for both {earlier} and {candidate} in term {term}."
             )
-        elif earlier is None and last[::-1] < node.last[::-1]:
+        elif earlier is None and (candidate, term) not in node.eligible and node.is_ahead_of(request):
             action = (
                 "claimed as a candidate that its log ends" if candidate == event.node else "voted for a log that ends"
             )
