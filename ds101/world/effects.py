@@ -73,7 +73,7 @@ class Printed(msgspec.Struct, frozen=True, tag=True, tag_field="is", gc=False):
 Effect = OutgoingMessage | Saved | TimerRequest | Logged | Printed
 
 
-def outgoing(receivers: Sequence[str], message: Message, nodes: Collection[str]) -> list[OutgoingMessage]:
+def outgoing(receivers: Sequence[str], message: object, nodes: Collection[str]) -> list[OutgoingMessage]:
     """Encode a message for each receiver. Anything that the node changes afterward does not affect what is sent.
 
     Raises:
