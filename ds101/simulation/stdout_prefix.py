@@ -42,4 +42,6 @@ class _Prefixed(io.TextIOBase):
         return len(text)
 
     def flush(self) -> None:
-        self._stream.flush()
+        # Finalizing this object flushes it, which can happen after the underlying stream was closed.
+        if not getattr(self._stream, "closed", False):
+            self._stream.flush()
