@@ -43,7 +43,8 @@ def mutant_named(lab: str, name: str) -> Mutant:
 def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: str) -> None:
     """Assert that a mutant breaks its listed properties and none of an earlier task, and that its report is helpful."""
     assert not mutant.mismatch(broken), f"{mutant.name}: {text}"
-    assert len(text.partition("\n\n")[2].splitlines()) <= 25, text
+    _, _, explanation = text.partition("\n\n✗")  # The summary above it can have several paragraphs.
+    assert 0 < len(explanation.splitlines()) <= 25, text
     assert "Hint:" in text
     assert f"check('{mutant.lab}'" in text
     assert "Traceback" not in text
