@@ -172,11 +172,14 @@ def test_a_batch_survives_a_killed_worker_and_a_partitioned_worker_that_comes_ba
     client = site.grade()
     assert_only_tls_clients_with_the_certificate_can_connect(site)
     site.wait_until_both_are_busy()
+    # Dask sometimes drops a worker just after it has registered, so only later log entries show the partition's effect.
+    removals = site.logged("Remove", "worker2")
+    stops = site.workers["worker2"].output().count("Stopping worker")
     site.network.partition("worker2")
     site.resume("worker2")  # It finishes its job, but cannot deliver the result.
     site.kill_worker("worker1")
-    site.wait(lambda: site.logged("Remove", "worker2"))
-    site.wait(lambda: "Stopping worker" in site.workers["worker2"].output())
+    site.wait(lambda: site.logged("Remove", "worker2") > removals)
+    site.wait(lambda: site.workers["worker2"].output().count("Stopping worker") > stops)
     site.network.heal("worker2")
     site.wait_until_both_are_busy()
     assert site.writes() == []
@@ -223,6 +226,7 @@ def test_a_partitioned_client_stops_and_a_second_run_grades_the_rest(site):
 def test_a_short_partition_only_delays_the_batch(site):
     client = site.grade()
     site.wait_until_both_are_busy()
+    removals = site.logged("Remove", "worker2")
     for machine in ("worker2", "client"):
         site.network.partition(machine)
     site.resume("worker2")
@@ -230,7 +234,7 @@ def test_a_short_partition_only_delays_the_batch(site):
     for machine in ("worker2", "client"):
         site.network.heal(machine)
     site.assert_everyone_is_graded_once(client)
-    assert not site.logged("Remove", "worker2")
+    assert site.logged("Remove", "worker2") == removals
 
 
 @pytest.mark.soak
