@@ -11,7 +11,7 @@ from zipfile import ZipFile
 import pytest
 from grading_course import LAB, make_course
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, enroll, placed, work
-from hypothesis import given
+from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from autograder.grading.archive_names import short_number
@@ -159,6 +159,8 @@ def test_a_comment_cannot_change_a_receipt(lines: list[str]) -> None:
 )
 def test_wrapper_folders_do_not_change_who_owns_a_file(wrappers: list[str], students: dict[str, list[str]]) -> None:
     paths = {"/".join([*wrappers, name, *inner, NOTEBOOK]): name for name, inner in students.items()}
+    # One visible notebook, with the others in hidden folders, can be a single student's work and its backups.
+    assume(sum("/." not in "/".join(["", name, *inner]) for name, inner in students.items()) != 1)
     folders = student_folders(paths, [LAB], lambda _: False)
     assert {path: name for name, files in folders.items() for path in files} == paths
 
