@@ -4,10 +4,11 @@ from typing import Any
 
 import pytest
 from full_points import assert_loses_no_point
+from listed_mutants import for_each_mutant, mutant_named
 
 from autograder.jobs import QuestionGrade
 from autograder.judge.scoring import NO_REQUIRED_BEHAVIOR
-from autograder.mutants import Mutant, labs, mutants_of, reference
+from autograder.mutants import Mutant, labs, reference
 from ds101 import on
 from ds101.labs.lab12 import Member, RequestVote, Vote
 
@@ -16,11 +17,6 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubbl
 
 def broken(grade: QuestionGrade) -> set[str]:
     return {title for title, verdict in grade.verdicts if verdict != "holds"}
-
-
-def mutant_named(lab: str, name: str) -> Mutant:
-    (mutant,) = (candidate for candidate in mutants_of(lab) if candidate.name == name)
-    return mutant
 
 
 @pytest.mark.parametrize(
@@ -40,11 +36,12 @@ def test_a_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
 
 @pytest.mark.soak
 @pytest.mark.timeout(7200)
-@pytest.mark.parametrize("lab", labs())
-def test_every_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(grade_parts: Any, lab: str) -> None:
-    for mutant in mutants_of(lab):
-        grade = grade_parts(lab, *mutant.parts())
-        assert not mutant.mismatch(frozenset(broken(grade))), f"{mutant}\n{grade.text}"
+@for_each_mutant(labs())
+def test_every_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
+    grade_parts: Any, mutant: Mutant
+) -> None:
+    grade = grade_parts(mutant.lab, *mutant.parts())
+    assert not mutant.mismatch(frozenset(broken(grade))), grade.text
 
 
 def test_a_solution_with_an_initializer_and_large_random_draws_gets_full_points(grade_parts: Any) -> None:

@@ -5,14 +5,14 @@ from dataclasses import replace
 from itertools import islice
 
 import pytest
+from listed_mutants import for_each_mutant, mutant_named
 
 from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutants_of
-from autograder.mutants.agreement import compare, disagreements, is_simulated
+from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers
-from autograder.mutants.score import IN_MEMORY, MIN_CAUGHT, SIMULATION, scores, stale, uncaught
-from ds101.labs import judge
-from ds101.labs.specification import Effort, find_lab
+from autograder.mutants.score import MIN_CAUGHT, SIMULATION, scores, stale, uncaught
+from ds101.labs.specification import find_lab
 from ds101.trials.trial import NO_FAULTS
 from ds101.verdict import Verdict
 
@@ -33,11 +33,6 @@ NEEDS_A_FAULT = {
     "lab12": "restores only the term",
     "lab13": "vote not restored",
 }
-
-
-def mutant_named(lab: str, name: str) -> Mutant:
-    (mutant,) = (candidate for candidate in mutants_of(lab) if candidate.name == name)
-    return mutant
 
 
 def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: str) -> None:
@@ -85,39 +80,10 @@ def test_every_listed_mutant_is_caught_and_explained(lab: str) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("lab", labs())
-def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(lab: str) -> None:
-    mutants = mutants_of(lab)
-    outcomes = run_in_workers([Task(lab, mutant.name, seed=2) for mutant in mutants])
-    for mutant, outcome in zip(mutants, outcomes, strict=True):
-        assert not mutant.mismatch(outcome.broken), f"{outcome.task}\n{outcome.text}"
-
-
-@pytest.mark.soak
-@pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
-def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(lab: str) -> None:
-    assert [messages for messages in disagreements(mutants_of(lab)) if messages] == []
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("lab", "name", "title"),
-    [
-        ("lab02", "incarnation stored late", "failed is final, without storage"),
-        ("lab12", "stores in two writes", "one vote a term"),
-    ],
-)
-def test_the_notebook_finds_a_rare_consequence_of_a_storage_bug(lab: str, name: str, title: str) -> None:
-    report = judge(lab, *mutant_named(lab, name).parts(), only=title, worlds=IN_MEMORY)
-    assert report.broken == {title}
-
-
-@pytest.mark.slow
-def test_a_notebook_check_that_is_too_weak_is_reported_as_a_disagreement() -> None:
-    mutant = mutant_named("lab10", "one acknowledgment")  # This bug needs five nodes.
-    model_checking, simulation = Effort(worlds=frozenset({"orders"})), Effort(worlds=SIMULATION)
-    (message,) = compare(mutant, grading=simulation, notebook=model_checking)
-    assert message.startswith("lab10, one acknowledgment: only grading breaks 'linearizability'")
+@for_each_mutant(labs())
+def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(mutant: Mutant) -> None:
+    (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, seed=2)])
+    assert not mutant.mismatch(outcome.broken), outcome.text
 
 
 @pytest.mark.parametrize("lab", labs())

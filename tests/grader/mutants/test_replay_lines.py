@@ -3,8 +3,9 @@
 from random import Random
 
 import pytest
+from listed_mutants import for_each_mutant, mutant_named
 
-from autograder.mutants import REFERENCE, labs, mutants_of
+from autograder.mutants import REFERENCE, labs
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import load_cases, property_of_line, simulated_trial, solution
 from autograder.mutants.replay_lines import false_alarms, problems_with_line, problems_with_report
@@ -50,15 +51,14 @@ def test_no_correct_solution_fails_a_stored_line(lab):
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("lab", LABS)
-def test_no_correct_solution_fails_the_line_of_a_listed_mutant(lab):
-    assert [(mutant.name, problem) for mutant in mutants_of(lab) for problem in problems_with_report(mutant)] == []
+@for_each_mutant(LABS)
+def test_no_correct_solution_fails_the_line_of_a_listed_mutant(mutant):
+    assert problems_with_report(mutant) == []
 
 
 @pytest.mark.slow
 def test_a_crash_in_the_model_checker_is_replayed_with_the_same_headline():
-    (mutant,) = (mutant for mutant in mutants_of("lab07") if mutant.name == "one current task")
-    assert problems_with_report(mutant) == []
+    assert problems_with_report(mutant_named("lab07", "one current task")) == []
 
 
 @pytest.mark.slow
