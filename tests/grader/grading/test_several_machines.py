@@ -241,6 +241,8 @@ def test_a_short_partition_only_delays_the_batch(site):
 def test_a_submission_is_not_held_when_its_retry_loses_a_worker_too(site):
     client = site.grade()
     site.wait_until_both_are_busy()
+    registrations = site.logged("Register", "worker2")
+    exits = site.workers["worker2"].output().count("End worker")
     site.network.partition("worker2")  # Its job never finishes.
     for done in range(1, len(SOLVED)):
         site.wait(lambda: site.paused("worker1"))
@@ -248,8 +250,8 @@ def test_a_submission_is_not_held_when_its_retry_loses_a_worker_too(site):
         site.wait(lambda done=done: len(site.writes()) == done)
     site.wait(lambda: site.paused("worker1"))
     site.kill_worker("worker1")
-    site.wait(lambda: "End worker" in site.workers["worker2"].output())
+    site.wait(lambda: site.workers["worker2"].output().count("End worker") > exits)
     assert not site.paused("worker2")
     site.network.heal("worker2")
     site.assert_everyone_is_graded_once(client)
-    site.wait(lambda: site.logged("Register", "worker2") == 2)
+    site.wait(lambda: site.logged("Register", "worker2") > registrations)
