@@ -8,10 +8,10 @@ import nbformat
 import pytest
 from grading_course import LAB, mutated, solved
 from installed import create_environment
+from listed_mutants import mutant_named
 from paths import ROOT
 
 from autograder.grading.assignments.release import leaks
-from autograder.mutants import mutants_of
 from ds101.labs.specification import find_lab
 
 SCREEN_LINES = 30
@@ -106,7 +106,7 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, t
     assert not [name for name in bundle if {"autograder", "solutions"} & set(name.split("/"))]
     assert list(leaks(ROOT, bundle)) == []
 
-    mutant = next(mutant for mutant in mutants_of("lab01") if mutant.name == "one message per call")
+    mutant = mutant_named("lab01", "one message per call")
     write_submissions(course / "submissions.zip", bundle[f"labs/{LAB}/{NOTEBOOK}"], mutant)
     output = run(environment, grading, course)
     assert "2 submissions, 2 graded now." in output

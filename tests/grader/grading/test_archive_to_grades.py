@@ -10,9 +10,9 @@ import nbformat
 import pytest
 from grading_course import LAB, mutated, released, solved
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK
+from listed_mutants import mutant_named
 from paths import ROOT
 
-from autograder.mutants import mutants_of
 from ds101.labs.specification import find_lab
 
 pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
@@ -32,7 +32,7 @@ def test_a_correct_submission_gets_full_points_and_a_buggy_one_loses_those_of_it
         shutil.copytree(ROOT / folder / LAB, tmp_path / folder / LAB)
     reference = nbformat.read(ROOT / "solutions" / LAB / NOTEBOOK, as_version=4)
     correct = solved(released(), reference, {"encode", "decoder", "exchange", "serve"})
-    mutant = next(mutant for mutant in mutants_of("lab01") if mutant.name == "one message per call")
+    mutant = mutant_named("lab01", "one message per call")
     (tmp_path / "class.csv").write_text(CANVAS_GRADEBOOK)
     with ZipFile(tmp_path / "submissions.zip", "w") as archive:
         archive.writestr(f"voglida_5001_70_{NOTEBOOK}", nbformat.writes(correct))

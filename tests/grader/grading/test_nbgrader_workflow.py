@@ -22,6 +22,7 @@ from pathlib import Path
 import nbformat
 import pytest
 from grading_course import mutated, solved
+from listed_mutants import mutant_named
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import Execute
@@ -29,13 +30,13 @@ from nbgrader.utils import get_username
 from paths import ROOT
 from traitlets.config import PyFileConfigLoader
 
-from autograder.mutants import mutants_of, reference_source
+from autograder.mutants import reference_source
 from ds101.labs.lab01.properties.task2_decoder import RETURNS_ALL_FRAMES
 from ds101.labs.specification import find_lab
 
 LAB = "lab01-framing"
 NOTEBOOK = f"{LAB}/{LAB}.ipynb"
-MUTANT = next(mutant for mutant in mutants_of("lab01") if mutant.name == "one message per call")
+MUTANT = mutant_named("lab01", "one message per call")
 AUTOGRADED_POINTS, MANUAL_POINTS = 30, 6  # points
 REFLECTIONS = ("reflection-patience", "reflection-silence", "reflection-limit")
 PERFECT = get_username()  # The exchange names a submission after the user who submits it.

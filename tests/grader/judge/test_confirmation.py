@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 from attacks.confirmation_attacks import ATTACKS, clock_source
+from listed_mutants import mutant_named
 
 from autograder.gradescope.results import graded
 from autograder.gradescope.settings import Visibility
@@ -112,7 +113,7 @@ def test_a_node_that_lacks_a_handler_gets_a_final_zero() -> None:
 
 
 def test_a_solution_that_the_model_checker_refuses_gets_a_final_zero() -> None:
-    (mutant,) = (candidate for candidate in mutants_of("lab05") if candidate.name == "breaks ties by hash")
+    mutant = mutant_named("lab05", "breaks ties by hash")
     grade = grade_of("lab05", *(part for part in mutant.parts() if part.__name__ == "total_order"))
     assert grade.points == 0.0, grade.text
 

@@ -7,9 +7,9 @@ import sys
 from pathlib import Path
 
 import pytest
+from listed_mutants import mutant_named
 from short_checks import limit_trials
 
-from autograder.mutants import mutants_of
 from ds101.labs.file_check import check_file
 from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED
 from ds101.labs.specification import Effort
@@ -46,7 +46,7 @@ def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
 @pytest.mark.slow
 def test_a_saved_failure_of_a_later_task_does_not_wait_for_the_earlier_tasks(tmp_path, capsys, monkeypatch):
     limit_trials(monkeypatch, 4)
-    (mutant,) = (mutant for mutant in mutants_of("lab02") if mutant.name == "no retries")
+    mutant = mutant_named("lab02", "no retries")
     path, effort = tmp_path / "solution.py", Effort(worlds=frozenset({"simulation"}))
     path.write_text(mutant.source(), encoding="utf-8")
     assert not check_file("lab02", path, "Client", effort)

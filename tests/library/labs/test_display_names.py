@@ -3,11 +3,12 @@
 from dataclasses import replace
 
 import pytest
+from listed_mutants import mutant_named
 
 from autograder.grading.assignments.fingerprints import fingerprint
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report
-from autograder.mutants import labs, mutants_of
+from autograder.mutants import labs
 from ds101.checks.result import holds, inconclusive
 from ds101.labs import Property, judge
 from ds101.labs.checking import reports
@@ -23,7 +24,7 @@ SIMULATION = frozenset({"simulation"})
 
 @pytest.fixture(scope="module")
 def buggy_server():
-    (mutant,) = (mutant for mutant in mutants_of("lab02") if mutant.name == "no deduplication")
+    mutant = mutant_named("lab02", "no deduplication")
     return mutant.parts()[0]
 
 

@@ -7,8 +7,9 @@ from random import Random
 
 import pytest
 from lab_techniques import ACCEPTED, RULED_OUT
+from listed_mutants import mutant_named
 
-from autograder.mutants import labs, mutants_of, parts_of, reference
+from autograder.mutants import labs, parts_of, reference
 from ds101 import Message, Node, Timer, on
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import judge_in_stages
@@ -112,7 +113,7 @@ def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):
     ],
 )
 def test_a_constant_stream_of_unknown_messages_does_not_hide_a_bug(lab, name, title):
-    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
+    mutant = mutant_named(lab, name)
     solution = map(with_heartbeats, parts_of(lab, mutant.source(), name))
     assert any(violations(lab, solution, 25, title))
 

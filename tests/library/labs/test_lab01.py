@@ -3,8 +3,9 @@
 from collections.abc import Callable, Iterator
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import correct_solutions, mutants_of, parts_of
+from autograder.mutants import correct_solutions, parts_of
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.labs import judge
 from ds101.labs.isolated_call import Raised, Returned
@@ -30,7 +31,7 @@ def test_the_reference_parts_that_replace_buggy_ones_are_correct(monkeypatch: py
 
 @pytest.mark.cluster
 def test_a_decoder_that_returns_no_messages_is_reported_but_not_replaced() -> None:
-    (mutant,) = (candidate for candidate in mutants_of("lab01") if candidate.name == "never returns a message")
+    mutant = mutant_named("lab01", "never returns a message")
     _, _, exchange, _ = mutant.parts()
     report = judge("lab01", exchange, only="the whole reply")
     assert report.points == 0

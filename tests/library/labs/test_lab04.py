@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import mutants_of, reference
+from autograder.mutants import reference
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis.monitor import Monitor, Rule
 from ds101.labs.lab04.harness.backend import behind
@@ -28,7 +29,7 @@ def run_of(part, requests=20, crash=False, **changes):
 
 
 def buggy(name):
-    return next(mutant for mutant in mutants_of("lab04") if mutant.name == name).parts()[0]
+    return mutant_named("lab04", name).parts()[0]
 
 
 def test_a_backend_that_is_down_is_skipped_and_used_again_after_its_restart():

@@ -9,9 +9,10 @@ from random import Random
 from typing import Any, ClassVar
 
 import pytest
+from listed_mutants import mutant_named
 from unusual_clocks import CLOCKS
 
-from autograder.mutants import mutants_of, reference
+from autograder.mutants import reference
 from ds101 import Call, Cluster, History, Mistake, NodeError, Simulation, on
 from ds101.history import Operation
 from ds101.labs import judge
@@ -55,7 +56,7 @@ def test_the_reference_solution_passes_in_each_runtime(world: str) -> None:
 
 @pytest.mark.slow
 def test_a_node_that_does_nothing_earns_no_points() -> None:
-    (silent,) = (mutant for mutant in mutants_of("lab05") if mutant.name == "does nothing")
+    silent = mutant_named("lab05", "does nothing")
     report = judge("lab05", silent.parts()[-1], worlds=frozenset({"simulation"}))
     assert report.points == 0, report.text()
     assert "every post everywhere" in report.broken
@@ -206,7 +207,7 @@ def test_the_error_for_an_incomplete_vector_names_the_expected_nodes() -> None:
 
 
 def test_the_probe_for_sandboxes_detects_a_clock_that_returns_its_own_dict() -> None:
-    (mutant,) = (mutant for mutant in mutants_of("lab05") if mutant.name == "returns its own dict")
+    mutant = mutant_named("lab05", "returns its own dict")
     assert changes_earlier_vectors(mutant.parts()[1])
     assert not any(map(changes_earlier_vectors, (VectorClock, *CLOCKS[1:])))
 
@@ -379,7 +380,7 @@ def test_the_fields_of_a_log_line_are_validated() -> None:
 
 
 def test_a_counterexample_has_no_irrelevant_steps() -> None:
-    (mutant,) = (mutant for mutant in mutants_of("lab05") if mutant.name == "no increment on receipt")
+    mutant = mutant_named("lab05", "no increment on receipt")
     text_report = judge("lab05", mutant.parts()[0], worlds=frozenset({"orders"})).text()
     assert "The message sent at n1.1 (time 1) was received at n2.1 (time 1)." in text_report
     assert [line.split(maxsplit=1) for line in text_report.splitlines() if line[:4].strip().isdigit()] == [

@@ -5,8 +5,9 @@ from itertools import islice
 from random import Random
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import alternative, mutants_of, reference
+from autograder.mutants import alternative, reference
 from ds101 import Call, History, Verdict
 from ds101.history import Operation
 from ds101.labs.lab10 import AS_READ, DEADLINE, LAB, Done, Get, Put, Read, Refused, Siblings, Stored, Value, Write
@@ -27,7 +28,7 @@ STAGES = {CONSISTENT: CONSISTENT_STAGES, AVAILABLE: AVAILABLE_STAGES}
 
 
 def buggy(name):
-    (part,) = next(mutant for mutant in mutants_of("lab10") if mutant.name == name).parts()
+    (part,) = mutant_named("lab10", name).parts()
     return part
 
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 from random import Random
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import mutants_of, reference
+from autograder.mutants import reference
 from ds101 import Call, on
 from ds101.labs.lab11 import LAB, Add, Count, Done, Gossip, Look, Peer, Remove, Round, Seen, Tell, counted_twice, spread
 from ds101.labs.lab11.analysis.or_set_model import expectations
@@ -100,7 +101,7 @@ def test_the_model_constrains_a_read_only_where_the_trace_decides_it(calls, faul
     ],
 )
 def test_one_trial_exposes_a_hidden_limit(name, stage_name):
-    (mutant,) = (mutant for mutant in mutants_of("lab11") if mutant.name == name)
+    mutant = mutant_named("lab11", name)
     (prop,) = map(LAB.property, mutant.breaks)
     (stage,) = (stage for stage in prop.data["stages"] if stage.name == stage_name)
     (trial,) = stage.trials(Random(1), 1)

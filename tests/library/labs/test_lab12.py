@@ -9,8 +9,9 @@ from random import Random
 from typing import Any
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import correct_solutions, mutants_of, parts_of, reference
+from autograder.mutants import correct_solutions, parts_of, reference
 from ds101 import Simulation
 from ds101.errors import Mistake
 from ds101.history import History
@@ -97,7 +98,7 @@ def test_the_reference_solution_breaks_nothing_on_five_real_processes() -> None:
 
 @pytest.mark.slow
 def test_a_counterexample_hides_the_direction_of_the_test_peers() -> None:
-    (mutant,) = (mutant for mutant in mutants_of("lab12") if mutant.name == "steps down without a timer")
+    mutant = mutant_named("lab12", "steps down without a timer")
     text = judge("lab12", *mutant.parts(), only="election timeout", worlds=frozenset({"simulation"})).text()
     assert "had not started an election by" in text
     assert "PeerAction" not in text

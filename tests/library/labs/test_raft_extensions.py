@@ -9,8 +9,9 @@ from random import Random
 from typing import Any
 
 import pytest
+from listed_mutants import mutant_named
 
-from autograder.mutants import Mutant, mutants_of
+from autograder.mutants import Mutant
 from autograder.mutants.lab12 import extensions as lab12
 from autograder.mutants.lab12.extensions import after_task
 from autograder.mutants.lab13 import extensions as lab13
@@ -49,7 +50,7 @@ def parts_with(lab: str, edits: Edits) -> dict[str, Any]:
 
 
 def bug(lab: str, name: str) -> Edits:
-    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
+    mutant = mutant_named(lab, name)
     return dict(mutant.edits)
 
 

@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 import nbformat
 import pytest
+from listed_mutants import mutant_named
 from nbconvert import HTMLExporter
 from playwright.sync_api import Page
 
-from autograder.mutants import mutants_of
 from ds101 import Message, Node, Simulation, Timer, explore, on
 from ds101.draw.build_diagram import diagram_model
 from ds101.errors import Mistake
@@ -163,7 +163,7 @@ def test_a_counterexample_and_a_failed_check_can_be_played() -> None:
     result = explore(Counter, 2, invariants={"small": lambda view: view.state("n1")["count"] < 2}, states=1_000)
     assert result.violation is not None
     assert "ds101-player" in result.violation.trace.play()._repr_html_()
-    buggy = next(mutant for mutant in mutants_of("lab12") if mutant.name == "leads in the next term")
+    buggy = mutant_named("lab12", "leads in the next term")
     report = judge("lab12", *buggy.parts(), only="a majority first", worlds=frozenset({"orders"}))
     assert "ds101-player" in report.play()._repr_html_()
 
