@@ -27,6 +27,7 @@ _COLLECTIONS = frozenset({list, tuple, set, frozenset, deque})
 _SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
 _CODE = (FunctionType, LambdaType, MethodType, GeneratorType, ModuleType)
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
+_END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")  # Without the bracket, the text may be the user's data.
 
 
 def check_copyable(where: str, value: Any) -> None:
@@ -165,11 +166,13 @@ def without_addresses(text: str) -> str:
 
 
 def stable_repr(value: Any) -> str:
-    """Return a repr in which sets are sorted, so that equal values look the same in every run.
+    """Return a repr with sorted sets and without memory addresses, so that a value looks the same in every run.
 
     >>> stable_repr({"b": {"n2", "n1"}})
     "{'b': {'n1', 'n2'}}"
     """
+    if type(value) in IMMUTABLE:
+        return repr(value)
     if isinstance(value, set | frozenset):
         return f"{{{', '.join(sorted(map(stable_repr, value)))}}}" if value else "{}"
     if type(value) is dict:
@@ -178,4 +181,4 @@ def stable_repr(value: Any) -> str:
         inside = ", ".join(map(stable_repr, value))
         comma = "," if type(value) is tuple and len(value) == 1 else ""
         return f"[{inside}]" if type(value) is list else f"({inside}{comma})"
-    return repr(value)
+    return _END_OF_DEFAULT_REPR.sub(">", repr(value))
