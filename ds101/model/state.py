@@ -27,7 +27,8 @@ _COLLECTIONS = frozenset({list, tuple, set, frozenset, deque})
 _SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
 _CODE = (FunctionType, LambdaType, MethodType, GeneratorType, ModuleType)
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
-_END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")  # Without the bracket, the text may be the user's data.
+# Requiring the closing angle bracket preserves user data such as "a write at 0x10".
+_END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")
 
 
 def check_copyable(where: str, value: Any) -> None:
