@@ -107,8 +107,7 @@ def listed(lab: str, mistake: str, edits: Mapping[str, str], *breaks: str, alone
 
 def retargeted(lab: str, name: str, *breaks: str) -> Mutant:
     """Return a copy of a listed mutant, with which to search these properties for a rule that has no counterexample."""
-    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
-    return replace(mutant, name=f"{name} (targeted)", breaks=frozenset(breaks))
+    return replace(mutant_named(lab, name), name=f"{name} (targeted)", breaks=frozenset(breaks))
 
 
 def reference_source(lab: str) -> str:
@@ -159,6 +158,12 @@ def alternative(lab: str, number: int = 1) -> tuple[Any, ...]:
 def mutants_of(lab: str) -> tuple[Mutant, ...]:
     """Return a lab's listed mutants."""
     return tuple(_package_of(lab).MUTANTS)
+
+
+def mutant_named(lab: str, name: str) -> Mutant:
+    """Return the listed mutant with this name."""
+    (mutant,) = (mutant for mutant in mutants_of(lab) if mutant.name == name)
+    return mutant
 
 
 def _search_path() -> list[str]:

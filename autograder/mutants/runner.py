@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from types import FunctionType
 from typing import Any
 
-from autograder.mutants import correct_solutions, mutants_of, parts_of
+from autograder.mutants import correct_solutions, mutant_named, parts_of
 from autograder.mutants.operators import changed_source
 from ds101.labs.checking import reports
 from ds101.labs.report import Report
@@ -57,8 +57,7 @@ class Task:
             return tuple(part for part in parts if part.__name__ in needed) or parts
         if source := correct_solutions(self.lab).get(self.solution):
             return parts_of(self.lab, source, self.solution)
-        (mutant,) = (mutant for mutant in mutants_of(self.lab) if mutant.name == self.solution)
-        return mutant.parts()
+        return mutant_named(self.lab, self.solution).parts()
 
 
 def properties_using(lab: str, parts: tuple[Any, ...], name: str) -> list[Property]:

@@ -1,13 +1,8 @@
-"""Selecting the labs' listed mutants."""
+"""Running a test once for each listed mutant."""
 
 import pytest
 
 from autograder.mutants import mutants_of
-
-
-def mutant_named(lab, name):
-    (mutant,) = (candidate for candidate in mutants_of(lab) if candidate.name == name)
-    return mutant
 
 
 def for_each_mutant(labs):

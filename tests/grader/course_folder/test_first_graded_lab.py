@@ -8,10 +8,10 @@ import nbformat
 import pytest
 from grading_course import LAB, mutated, solved
 from installed import create_environment
-from listed_mutants import mutant_named
 from paths import ROOT
 
 from autograder.grading.assignments.release import leaks
+from autograder.mutants import mutant_named
 from ds101.labs.specification import find_lab
 
 SCREEN_LINES = 30

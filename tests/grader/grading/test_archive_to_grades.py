@@ -10,9 +10,9 @@ import nbformat
 import pytest
 from grading_course import LAB, mutated, released, solved
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK
-from listed_mutants import mutant_named
 from paths import ROOT
 
+from autograder.mutants import mutant_named
 from ds101.labs.specification import find_lab
 
 pytestmark = [pytest.mark.grading, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]

@@ -22,7 +22,6 @@ from pathlib import Path
 import nbformat
 import pytest
 from grading_course import mutated, solved
-from listed_mutants import mutant_named
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import Execute
@@ -30,7 +29,7 @@ from nbgrader.utils import get_username
 from paths import ROOT
 from traitlets.config import PyFileConfigLoader
 
-from autograder.mutants import reference_source
+from autograder.mutants import mutant_named, reference_source
 from ds101.labs.lab01.properties.task2_decoder import RETURNS_ALL_FRAMES
 from ds101.labs.specification import find_lab
 

@@ -6,7 +6,6 @@ from typing import Any
 
 import pytest
 from attacks.confirmation_attacks import ATTACKS, clock_source
-from listed_mutants import mutant_named
 
 from autograder.gradescope.results import graded
 from autograder.gradescope.settings import Visibility
@@ -15,7 +14,7 @@ from autograder.judge import confirmation
 from autograder.judge.connection import Connection
 from autograder.judge.scoring import judge_question
 from autograder.judge.solution import Solution
-from autograder.mutants import labs, mutants_of, parts_of, reference_source
+from autograder.mutants import labs, mutant_named, mutants_of, parts_of, reference_source
 from ds101.labs import judge
 from ds101.labs.points import checked_properties
 from ds101.labs.specification import find_lab

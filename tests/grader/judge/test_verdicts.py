@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 from full_points import assert_loses_no_point
-from listed_mutants import for_each_mutant, mutant_named
+from listed_mutants import for_each_mutant
 
 from autograder.jobs import QuestionGrade
 from autograder.judge.scoring import NO_REQUIRED_BEHAVIOR
-from autograder.mutants import Mutant, labs, reference
+from autograder.mutants import Mutant, labs, mutant_named, reference
 from ds101 import on
 from ds101.labs.lab12 import Member, RequestVote, Vote
 

@@ -1,9 +1,9 @@
 """A student's notebook finds every bug that grading finds."""
 
 import pytest
-from listed_mutants import for_each_mutant, mutant_named
+from listed_mutants import for_each_mutant
 
-from autograder.mutants import Mutant, labs
+from autograder.mutants import Mutant, labs, mutant_named
 from autograder.mutants.agreement import compare, disagreements, is_simulated
 from autograder.mutants.score import IN_MEMORY, SIMULATION
 from ds101.labs import judge

@@ -5,9 +5,9 @@ from dataclasses import replace
 from itertools import islice
 
 import pytest
-from listed_mutants import for_each_mutant, mutant_named
+from listed_mutants import for_each_mutant
 
-from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutants_of
+from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutant_named, mutants_of
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers

@@ -3,9 +3,9 @@
 from random import Random
 
 import pytest
-from listed_mutants import for_each_mutant, mutant_named
+from listed_mutants import for_each_mutant
 
-from autograder.mutants import REFERENCE, labs
+from autograder.mutants import REFERENCE, labs, mutant_named
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import load_cases, property_of_line, simulated_trial, solution
 from autograder.mutants.replay_lines import false_alarms, problems_with_line, problems_with_report

@@ -7,9 +7,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from listed_mutants import mutant_named
 from short_checks import limit_trials
 
+from autograder.mutants import mutant_named
 from ds101.labs.file_check import check_file
 from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED
 from ds101.labs.specification import Effort

@@ -3,12 +3,11 @@
 from dataclasses import replace
 
 import pytest
-from listed_mutants import mutant_named
 
 from autograder.grading.assignments.fingerprints import fingerprint
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report
-from autograder.mutants import labs
+from autograder.mutants import labs, mutant_named
 from ds101.checks.result import holds, inconclusive
 from ds101.labs import Property, judge
 from ds101.labs.checking import reports

@@ -7,9 +7,8 @@ from random import Random
 
 import pytest
 from lab_techniques import ACCEPTED, RULED_OUT
-from listed_mutants import mutant_named
 
-from autograder.mutants import labs, parts_of, reference
+from autograder.mutants import labs, mutant_named, parts_of, reference
 from ds101 import Message, Node, Timer, on
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import judge_in_stages

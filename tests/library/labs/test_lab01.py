@@ -3,9 +3,8 @@
 from collections.abc import Callable, Iterator
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import correct_solutions, parts_of
+from autograder.mutants import correct_solutions, mutant_named, parts_of
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.labs import judge
 from ds101.labs.isolated_call import Raised, Returned

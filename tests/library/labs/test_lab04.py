@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import reference
+from autograder.mutants import mutant_named, reference
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis.monitor import Monitor, Rule
 from ds101.labs.lab04.harness.backend import behind

@@ -9,10 +9,9 @@ from random import Random
 from typing import Any, ClassVar
 
 import pytest
-from listed_mutants import mutant_named
 from unusual_clocks import CLOCKS
 
-from autograder.mutants import reference
+from autograder.mutants import mutant_named, reference
 from ds101 import Call, Cluster, History, Mistake, NodeError, Simulation, on
 from ds101.history import Operation
 from ds101.labs import judge

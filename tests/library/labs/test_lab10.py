@@ -5,9 +5,8 @@ from itertools import islice
 from random import Random
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import alternative, reference
+from autograder.mutants import alternative, mutant_named, reference
 from ds101 import Call, History, Verdict
 from ds101.history import Operation
 from ds101.labs.lab10 import AS_READ, DEADLINE, LAB, Done, Get, Put, Read, Refused, Siblings, Stored, Value, Write

@@ -5,9 +5,8 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import reference
+from autograder.mutants import mutant_named, reference
 from ds101 import Call, on
 from ds101.labs.lab11 import LAB, Add, Count, Done, Gossip, Look, Peer, Remove, Round, Seen, Tell, counted_twice, spread
 from ds101.labs.lab11.analysis.or_set_model import expectations

@@ -9,9 +9,8 @@ from random import Random
 from typing import Any
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import correct_solutions, parts_of, reference
+from autograder.mutants import correct_solutions, mutant_named, parts_of, reference
 from ds101 import Simulation
 from ds101.errors import Mistake
 from ds101.history import History

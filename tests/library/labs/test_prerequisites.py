@@ -1,12 +1,11 @@
 """When a task and an earlier part both fail, the notebook and the grader's feedback say which one to fix first."""
 
 import pytest
-from listed_mutants import mutant_named
 from short_checks import limit_trials
 
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report, with_dependency_hints
-from autograder.mutants import labs, reference
+from autograder.mutants import labs, mutant_named, reference
 from ds101.labs import checking, judge, report_display
 from ds101.labs.specification import Effort, find_lab
 

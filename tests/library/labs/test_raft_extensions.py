@@ -9,9 +9,8 @@ from random import Random
 from typing import Any
 
 import pytest
-from listed_mutants import mutant_named
 
-from autograder.mutants import Mutant
+from autograder.mutants import Mutant, mutant_named
 from autograder.mutants.lab12 import extensions as lab12
 from autograder.mutants.lab12.extensions import after_task
 from autograder.mutants.lab13 import extensions as lab13

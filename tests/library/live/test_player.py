@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 import nbformat
 import pytest
-from listed_mutants import mutant_named
 from nbconvert import HTMLExporter
 from playwright.sync_api import Page
 
+from autograder.mutants import mutant_named
 from ds101 import Message, Node, Simulation, Timer, explore, on
 from ds101.draw.build_diagram import diagram_model
 from ds101.errors import Mistake
