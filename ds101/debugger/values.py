@@ -14,7 +14,8 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any
 
-from ds101.model.state import IMMUTABLE, own_slots, without_addresses
+from ds101.model.stable_text import stable_repr, without_addresses
+from ds101.model.state import IMMUTABLE, own_slots
 
 MAX_PARTS = 100_000  # The number of items and attributes of one value that are shown.
 
@@ -59,7 +60,7 @@ class _Writer:
             return f"({self._joined(map(self.text, value))}{',' if len(value) == 1 else ''})"
         represent: Any = type(value).__repr__
         if represent is not object.__repr__:
-            return without_addresses(repr(value))
+            return without_addresses(stable_repr(value))
         if id(value) in self._expanded:
             return f"{type(value).__name__}(...)"
         self._expanded[id(value)] = value

@@ -15,7 +15,7 @@ from ds101.explorer.space import Fields, Space
 from ds101.explorer.steps import Step
 from ds101.explorer.transitions import Run
 from ds101.model.known_names import KnownNames
-from ds101.model.state import stable_repr
+from ds101.model.stable_text import stable_repr
 from ds101.trace import Event, Trace, base_name
 from ds101.world.effects import Effect, Logged, OutgoingMessage, Printed, Saved, TimerKey, TimerRequest
 

@@ -24,7 +24,7 @@ from ds101.model.messages import TypeRegistry, decode_body
 from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_for, new_node, start_node
 from ds101.model.pickler import dumps
 from ds101.model.source_location import user_frames
-from ds101.model.state import without_addresses
+from ds101.model.stable_text import without_addresses
 from ds101.world.effects import Saved, TimerKey, no_handler
 from ds101.world.handler_run import current_handler
 from ds101.world.pending_errors import format_crash, with_location

@@ -4,6 +4,7 @@
 - messages.py          `Message` and `Timer`
 - storage.py           durable storage, which survives a crash
 - state.py             the values that a node's attributes may hold
+- stable_text.py       a repr that is the same in every process
 - constants.py         the globals and class attributes that a node must not change
 - frozen.py            read-only lists, dicts and sets
 - node_validation.py   checks that run when a node class is defined

@@ -8,7 +8,6 @@ that it is not a closure.
 from __future__ import annotations
 
 import pickle
-import re
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping
 from enum import Enum
@@ -26,9 +25,6 @@ _CONTAINERS = (*MUTABLE, tuple, frozenset)
 _COLLECTIONS = frozenset({list, tuple, set, frozenset, deque})
 _SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
 _CODE = (FunctionType, LambdaType, MethodType, GeneratorType, ModuleType)
-_ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
-# Requiring the closing angle bracket preserves user data such as "a write at 0x10".
-_END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")
 
 
 def check_copyable(where: str, value: Any) -> None:
@@ -161,25 +157,15 @@ def find_alias(attributes: Mapping[str, Any], name: str, value: Any) -> str | No
     return None
 
 
-def without_addresses(text: str) -> str:
-    """Remove memory addresses, which differ from run to run, from the repr of an object."""
-    return _ADDRESS.sub("", text)
-
-
-def stable_repr(value: Any) -> str:
-    """Return a repr with sorted sets and without memory addresses, so that a value looks the same in every run.
-
-    >>> stable_repr({"b": {"n2", "n1"}})
-    "{'b': {'n1', 'n2'}}"
-    """
-    if type(value) in IMMUTABLE:
-        return repr(value)
-    if isinstance(value, set | frozenset):
-        return f"{{{', '.join(sorted(map(stable_repr, value)))}}}" if value else "{}"
-    if type(value) is dict:
-        return f"{{{', '.join(f'{stable_repr(key)}: {stable_repr(item)}' for key, item in value.items())}}}"
-    if type(value) in (list, tuple):
-        inside = ", ".join(map(stable_repr, value))
-        comma = "," if type(value) is tuple and len(value) == 1 else ""
-        return f"[{inside}]" if type(value) is list else f"({inside}{comma})"
-    return _END_OF_DEFAULT_REPR.sub(">", repr(value))
+def sets_within(value: Any) -> Iterator[set[Any] | frozenset[Any]]:
+    """Yield the sets that a value contains at any depth, except for those inside another set."""
+    stack, seen = [value], set()
+    while stack:
+        obj = stack.pop()
+        if isinstance(obj, (_SIMPLE, _CODE)) or id(obj) in seen:
+            continue
+        seen.add(id(obj))
+        if isinstance(obj, set | frozenset):
+            yield obj
+        else:
+            stack += _parts(obj)

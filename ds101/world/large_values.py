@@ -21,7 +21,8 @@ from operator import ne
 from typing import Any
 
 from ds101.model.frozen import is_frozen
-from ds101.model.state import IMMUTABLE, stable_repr
+from ds101.model.stable_text import stable_repr
+from ds101.model.state import IMMUTABLE
 
 MAX_PARTS = 200  # A value with more items than this, at all levels together, is large.
 CHARACTERS_PER_PART = 20

@@ -17,7 +17,7 @@ from typing import Any
 from ds101.errors import Mistake
 from ds101.model.attribute_names import AttributeNames
 from ds101.model.node import Node
-from ds101.model.state import stable_repr
+from ds101.model.stable_text import stable_repr
 from ds101.world.large_values import MAX_PARTS, BeforeAndAfter, Snapshot, abbreviated, is_large
 
 MISSING = "–"  # The text for an attribute that does not exist.

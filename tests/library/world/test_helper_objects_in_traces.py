@@ -1,13 +1,15 @@
-"""A trace does not depend on the memory address of an object that defines no repr."""
+"""A trace does not depend on the memory address of an object, or on the order of a set inside it."""
 
-from collections import defaultdict, deque
+from collections import OrderedDict, defaultdict, deque, namedtuple
 from dataclasses import dataclass
 
 import pytest
 
 from ds101 import Cluster, Message, Node, Simulation, on
+from ds101.debugger.values import readable
 from ds101.explorer import replay
-from ds101.model.state import stable_repr
+from ds101.model.stable_text import stable_repr
+from ds101.simulation.determinism import first_difference
 
 
 class Helper:
@@ -66,3 +68,57 @@ def test_a_nested_object_is_shown_without_its_address(wrap):
 @pytest.mark.parametrize("value", ["<block at 0x10>", Box("a write at 0x10")])
 def test_text_that_mentions_an_address_is_kept(value):
     assert stable_repr(value) == repr(value)
+
+
+class Votes(Message):
+    voters: frozenset[int]
+
+
+class Group:
+    def __init__(self, members):
+        self.members = members
+
+    def __repr__(self):
+        return f"<group of {self.members}>"
+
+
+CONTAINERS = {
+    "dataclass": Box,
+    "message": Votes,
+    "custom repr": Group,
+    "named tuple": namedtuple("Round", "voters"),
+    "deque": lambda items: deque([items, items | {16}]),
+    "defaultdict": lambda items: defaultdict(set, key=set(items)),
+    "OrderedDict key": lambda items: OrderedDict({items: 1}),
+    "set of sets": lambda items: Box({items, "}"}),
+}
+
+
+@pytest.mark.parametrize("show", [stable_repr, readable])
+@pytest.mark.parametrize("wrap", CONTAINERS.values(), ids=CONTAINERS)
+def test_a_nested_set_is_shown_in_sorted_order(wrap, show):
+    # 0 and 8 collide in a small hash table, so the order of insertion decides their order.
+    first, second = wrap(frozenset([0, 8])), wrap(frozenset([8, 0]))
+    assert repr(first) != repr(second)
+    assert show(first) == show(second)
+    assert "{0, 8}" in show(second)
+
+
+def test_only_sets_are_sorted():
+    value = Box(["{2, 1}", {2: 0, 1: 0}, set(), {4, 3}])
+    assert stable_repr(value) == "Box(content=['{2, 1}', {2: 0, 1: 0}, set(), {3, 4}])"
+
+
+def test_an_object_that_is_a_member_of_its_own_set_can_be_shown():
+    group = Group(set())
+    group.members.add(group)
+    assert stable_repr(group) == repr(group)
+
+
+@pytest.mark.subprocess
+def test_watching_a_nested_set_does_not_make_a_node_nondeterministic():
+    class Collector(Node):
+        def start(self):
+            self.acks = defaultdict(set, first=set(self.peers))
+
+    assert first_difference(lambda seed: Simulation(Collector, n=5, seed=seed, watch=True), seed=1) is None
