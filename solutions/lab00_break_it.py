@@ -508,7 +508,7 @@ check("lab00", Door)
 #
 # ## Sources
 #
-# - Leslie Lamport. "Time, Clocks, and the Ordering of Events in a Distributed System." *Communications of the ACM* 21(7),
-#   1978. Uses space-time diagrams to reason about the order of events.
+# - Leslie Lamport. "Time, Clocks, and the Ordering of Events in a Distributed System." *Communications of the ACM*
+#   21(7), 1978. Uses space-time diagrams to reason about the order of events.
 # - Martin Kleppmann. *Designing Data-Intensive Applications*. O'Reilly, 2017. Chapter 8 explains why a client cannot tell
 #   the reason for a missing reply.

@@ -626,8 +626,8 @@ trace
 #
 # ## Sources
 #
-# - A. D. Birrell and B. J. Nelson, "Implementing Remote Procedure Calls," *ACM Transactions on Computer Systems* 2(1),
-#   1984. Uses sequence numbers to eliminate duplicate calls, and detects that a server has restarted.
+# - A. D. Birrell and B. J. Nelson, "Implementing Remote Procedure Calls," *ACM Transactions on Computer Systems*
+#   2(1), 1984. Uses sequence numbers to eliminate duplicate calls, and detects that a server has restarted.
 # - C. Lee, S. J. Park, A. Kejriwal, S. Matsushita and J. Ousterhout, "Implementing Linearizability at Large Scale and
 #   Low Latency," SOSP 2015. Describes RIFL, which stores each result atomically with its effect and uses leases to
 #   discard the results of departed clients.

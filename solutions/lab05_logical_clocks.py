@@ -497,8 +497,8 @@ bars(counts, "of 40", title="Messages that appear to be received before they wer
 #
 # ## Sources
 #
-# - L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System," *Communications of the ACM* 21(7),
-#   1978. Defines happens-before, logical clocks and the total order of Task 3.
+# - L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System," *Communications of the ACM*
+#   21(7), 1978. Defines happens-before, logical clocks and the total order of Task 3.
 # - C. J. Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering," Australian Computer Science
 #   Conference, 1988, and F. Mattern, "Virtual Time and Global States of Distributed Systems," *Parallel and Distributed
 #   Algorithms*, 1989. These papers developed vector clocks independently.
