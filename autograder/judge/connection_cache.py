@@ -39,10 +39,11 @@ def connect_incarnation(endpoint: str, *, fresh: bool = True) -> Connection:
 def connect_for_calls(endpoint: str) -> Connection:
     """Return the connection for stateless calls, in which each request carries all the state that it needs."""
     key = os.getpid(), endpoint
-    connection = _calls.get(key)
-    if connection is None or connection.is_closed:
-        connection = _calls[key] = Connection(endpoint, "calls")
-    return connection
+    if key in _calls and _calls[key].is_closed:
+        _calls.pop(key).close()  # If the sandbox closed its end, this end is still open.
+    if key not in _calls:
+        _calls[key] = Connection(endpoint, "calls")
+    return _calls[key]
 
 
 def ask_from_state(endpoint: str, request: HandleEvent | Call, reply_type: Any) -> Any:
