@@ -27,7 +27,6 @@ EQUIVALENT = {
         "Store.write: `self.storage['latest'] = (self.token, self.text)` one step later": ORDER,
         "LockService.turn: `2` for `1`": NUMBERS,
         "LockService.next_turn: `self.storage['turn'] = (token + 1, queue[1:])` one step later": ORDER,
-        "LockService.acquire: `self.storage[client] = request.asked_at` one step later": ORDER,
         "Holder.start: `Granted(type(0)(), self.expired)` for `Granted(0, self.expired)`": SAME,
         "Holder.start: `Granted(0, type(self.expired)())` for `Granted(0, self.expired)`": NUMBERS_BEGIN,
         "Holder.start: `1` for `0`": UNUSED,
