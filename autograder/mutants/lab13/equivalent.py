@@ -23,7 +23,6 @@ EQUIVALENT = {  # By solution.
         "Follower.start: `1` for `0`": TERMS_INCREASE,
         "Follower.consider: without `self.await_leader()`": EXTRA_ELECTION,
         "Follower.take_over: without `break`": IDEMPOTENT,
-        "Follower.see: `self.role != 'leader'` for `self.role == 'leader'`": EXTRA_ELECTION,
         "Follower.see: without `self.role = 'follower'`": NOT_LEADER,
         "Follower.follow: without `self.role = 'follower'`": NOT_LEADER,
         "Follower.keep_vote: `self.storage['vote'] = (term, voted_for)` one step later": SAME_HANDLER,
