@@ -32,6 +32,26 @@ class Sent(NamedTuple):
     event: Event
 
 
+class _SentMessages(Iterator[Sent]):
+    """An iterator that is true only if it has another message.
+
+    A plain iterator is always true, so a check such as `bool(run.sent(Reply))` would always hold. A list would break
+    the programs that call `next` on the result.
+    """
+
+    def __init__(self, messages: Iterator[Sent]) -> None:
+        self._messages = messages
+        self._upcoming: Sent | None = None
+
+    def __next__(self) -> Sent:
+        upcoming, self._upcoming = self._upcoming, None
+        return next(self._messages) if upcoming is None else upcoming
+
+    def __bool__(self) -> bool:
+        self._upcoming = next(self, None)
+        return self._upcoming is not None
+
+
 @dataclass(frozen=True)
 class Run:
     """The result of running a trial.
@@ -68,7 +88,7 @@ class Run:
             **fields: Field values that a message must have.
 
         Returns:
-            An iterator over the matching messages.
+            An iterator over the matching messages, which is false if there are none left.
 
         Raises:
             Mistake: If there is no such message type or field.
@@ -77,7 +97,7 @@ class Run:
         name = type_name(kind, messages, timers=False)
         if isinstance(kind, type) or name in messages:
             check_field_names(fields, [kind if isinstance(kind, type) else messages[name]])
-        return self._sent(name, fields)
+        return _SentMessages(self._sent(name, fields))
 
     def _sent(self, kind: str, fields: Mapping[str, Any]) -> Iterator[Sent]:
         for event in self.trace:

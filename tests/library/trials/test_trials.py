@@ -115,6 +115,22 @@ def test_the_report_is_short_and_includes_the_statement_steps_replay_code_and_hi
     assert len(text.splitlines()) <= 25
 
 
+@pytest.mark.parametrize(("total", "verdict"), [(1, Verdict.HOLDS), (2, Verdict.BROKEN)])
+def test_a_check_that_a_message_was_sent_holds_only_if_one_was(total: int, verdict: Verdict) -> None:
+    trial = Trial(n=1, workload=(("ada", (Call("n1", Add(1)),)),))
+    assert first_failure(Counter, lambda run: bool(run.sent(Sum, total=total)), [trial]).verdict is verdict
+
+
+def test_testing_whether_messages_were_sent_consumes_none_of_them() -> None:
+    trial = Trial(n=1, workload=(("ada", (Call("n1", Add(1)), Call("n1", Add(2)))),))
+    replies = trial.run(Counter).sent(Sum)
+    assert [bool(replies), bool(replies)] == [True, True]
+    assert next(replies).body == Sum(1)
+    assert replies
+    assert [reply.body for reply in replies] == [Sum(3)]
+    assert not replies
+
+
 def test_an_invalid_replay_line_is_rejected() -> None:
     with pytest.raises(Mistake, match="is not a valid trial for these nodes"):
         trial_from("hello", Counter)
