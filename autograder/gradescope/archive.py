@@ -87,7 +87,8 @@ def without_solutions(source: Source) -> NotebookNode:
 def _scoring_configuration(source: Source) -> bytes:
     """Return a my_course.py with only the settings that affect scores. The real one may contain passwords."""
     sections = ((section, source.course.config.get(section, {})) for section in SCORING_SECTIONS)
-    lines = (f"c.{section}.{name} = {value!r}\n" for section, values in sections for name, value in values.items())
+    lines = [f"c.{section}.{name} = {value!r}\n" for section, values in sections for name, value in values.items()]
+    lines.append(f"c.CourseDirectory.ignore = {list(source.course.directory.ignore)!r}\n")
     entry = point_table(source.course).get(source.lab)
     points = {name: float(value) for name, value in entry.items()} if isinstance(entry, Mapping) else {}
     table = {source.lab: points}  # The archive has no other lab.

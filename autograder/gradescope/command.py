@@ -9,6 +9,11 @@ import typer
 
 from autograder.gradescope.settings import MAX_MINUTES, Visibility
 
+NO_DEADLINES = (
+    "Warning: Gradescope does not apply the rules for {} in deadlines.csv. "
+    "Set the due date, extensions and late penalties on Gradescope."
+)
+
 
 def gradescope(
     lab: Annotated[str, typer.Argument(metavar="LAB", help="Name of the lab, such as lab01.")],
@@ -38,6 +43,7 @@ def gradescope(
     from autograder.gradescope.archive import archive_files, instructions, write_archive
     from autograder.grading.assignments.source import open_source
     from autograder.grading.course import CourseError, open_course
+    from autograder.grading.gradebook.deadlines import read_deadlines
     from autograder.grading.ordinary_course import ignored_settings
 
     course = open_course()
@@ -47,12 +53,15 @@ def gradescope(
             f"Students can receive the files in {output.parent.resolve()}, through nbgrader or the student bundle, "
             "so it must not hold the seeds and hidden tests. Change --output."
         )
+    labs_with_deadlines = {name for name, _ in read_deadlines(course).rules}
     with open_source(course, course.lab(lab)) as source:
         path = output or default_folder / f"{source.lab}-gradescope.zip"
         write_archive(path, archive_files(source, timeout, visibility, package or ()))
         typer.echo(f"Wrote {path}. Do not share it with students.\n{instructions(source, timeout)}")
         for warning in ignored_settings(course, source.lab):
             typer.echo(warning, err=True)
+        if source.lab in labs_with_deadlines:
+            typer.echo(NO_DEADLINES.format(source.lab), err=True)
 
 
 def _reaches_students(folder: Path, dist: Path) -> bool:

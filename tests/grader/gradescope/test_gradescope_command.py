@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import zipfile
 from pathlib import Path
 
 import pytest
 from nbgrader_assignments import cell, write
 
 from autograder.gradescope.command import gradescope
-from autograder.grading.course import CourseError
+from autograder.grading.course import CourseError, open_course
 
 pytestmark = pytest.mark.grading
 SETTINGS = "c.CourseDirectory.release_directory = 'handouts'\nc.Execute.execute_retries = 2\n"
@@ -36,3 +37,23 @@ def test_a_setting_that_is_not_applied_gets_a_warning(folder: str, capsys: pytes
     gradescope("ps1", Path(folder, "autograder.zip"))
     assert Path(folder, "autograder.zip").is_file()
     assert "does not apply c.Execute.execute_retries" in capsys.readouterr().err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("lab", "is_warned"), [("ps1", True), ("ps2", False)])
+def test_only_the_deadlines_of_this_lab_get_a_warning(
+    lab: str, is_warned: bool, capsys: pytest.CaptureFixture[str]
+) -> None:
+    write(Path("source/ps2/problem.ipynb"), [cell("test", "assert True", grade=True, points=1)])
+    Path("deadlines.csv").write_text(f"lab,due,percent_per_day\n{lab},2026-10-12 23:59,10\n")
+    gradescope("ps1")
+    assert ("Gradescope does not apply the rules for ps1" in capsys.readouterr().err) == is_warned
+
+
+@pytest.mark.slow
+def test_the_archive_ignores_the_same_files_as_the_course() -> None:
+    Path("nbgrader_config.py").write_text("c.CourseDirectory.ignore = ['*.bak', 'draft*']\n")
+    gradescope("ps1")
+    with zipfile.ZipFile("dist/ps1-gradescope.zip") as archive:
+        archive.extractall("unpacked", [name for name in archive.namelist() if name.startswith("course/")])
+    assert open_course(Path("unpacked/course").resolve()).directory.ignore == ["*.bak", "draft*"]
