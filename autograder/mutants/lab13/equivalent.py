@@ -30,7 +30,6 @@ EQUIVALENT = {  # By solution.
         "Leader.stand_for_election: `2` for `1`": TERMS_INCREASE,
         "Leader.count: `vote.term == self.term and vote.granted` for `self.role == 'candidate' and vote.term == "
         "self.term and vote.granted`": LEADS_AGAIN,
-        "Leader.hear: `reply.term != self.term` for `self.role != 'leader' or reply.term != self.term`": NOT_LEADER,
         "Leader.hear: `2` for `1` (2)": EXTRA_STEP,
         "Leader.hear: `reply.index - 1` for `reply.index + 1`": EXTRA_STEP,
         "Leader.hear: `2` for `1` (3)": EXTRA_STEP,
