@@ -60,7 +60,7 @@ if TYPE_CHECKING:
     from ds101.trace import Trace
     from ds101.verdict import Verdict
 
-__version__ = "0.17.2"
+__version__ = "0.18.0"
 __all__ = [
     "Call",
     "Cluster",

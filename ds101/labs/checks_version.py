@@ -11,17 +11,17 @@ FIRST_VERSION = 1
 VERSIONS = {
     "lab01": 3,
     "lab02": 4,
-    "lab03": 3,
+    "lab03": 4,
     "lab04": 2,
     "lab05": 3,
-    "lab06": 3,
+    "lab06": 4,
     "lab07": 3,
-    "lab08": 4,
+    "lab08": 5,
     "lab09": 3,
-    "lab10": 3,
+    "lab10": 4,
     "lab11": 5,
-    "lab12": 4,
-    "lab13": 5,
+    "lab12": 5,
+    "lab13": 6,
 }
 
 

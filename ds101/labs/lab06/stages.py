@@ -79,6 +79,13 @@ HOLDER_SIMULATION = SimulationStage(
     former_stages={"a holder": SHORT, "a holder, long leases": LONG},
     shrinking=SHRINKING,
 )
+LATE_REFUSALS = SimulationStage(
+    "Holder, late refusals",
+    configured(_holder),
+    TrialGenerator(systems.late_refusals, 6),
+    display_name="simulation, late refusals",
+    shrinking=SHRINKING,
+)
 SYSTEM_STAGES = (
     SimulationStage(
         "whole system, simulation",

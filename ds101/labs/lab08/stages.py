@@ -77,6 +77,7 @@ MIGRATION_STAGES = (
 _bank = _builder("Bank")
 TRANSACTION_STAGES = (
     _bank.simulation("unreliable links", _transfers(systems.unreliable_links, 35)),
+    _bank.simulation("lost decisions", _transfers(systems.lost_decisions, 12)),
     _bank.simulation("crash points", _transfers(systems.crash_points, 75, crash_share=0.8)),
     _bank.simulation("long outages", _transfers(systems.long_outages, 13)),
     _bank.simulation(

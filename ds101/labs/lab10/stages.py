@@ -8,6 +8,7 @@ from operator import itemgetter
 from ds101.history import Call
 from ds101.labs.lab10.given import Read, Write
 from ds101.labs.lab10.scenarios import systems
+from ds101.labs.lab10.scenarios.restarts import restarting_coordinator
 from ds101.labs.stages import ModelCheckStage
 from ds101.labs.stages.builder import StageBuilder
 from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
@@ -40,6 +41,7 @@ MODEL_CHECK_STAGES = (
 )
 
 _consistent = _builder(CONSISTENT)
+LATE_REPLIES = _consistent.simulation("late replies", TrialGenerator(restarting_coordinator, 6))
 CONSISTENT_STAGES = (
     _consistent.simulation("shifting majorities", TrialGenerator(systems.shifting_majorities, 80)),
     _consistent.simulation("contention", TrialGenerator(systems.contended_register, 16)),

@@ -7,7 +7,14 @@ from functools import partial
 from ds101.explorer import View
 from ds101.labs.lab12.given import HeartbeatReply, RequestVote
 from ds101.labs.lab12.harness.nodes import FAST, SLOW, among_peers, whole_cluster
-from ds101.labs.lab12.scenarios.systems import contested_elections, one_node, real_processes, recovery, smaller_actions
+from ds101.labs.lab12.scenarios.systems import (
+    contested_elections,
+    one_node,
+    real_processes,
+    recovery,
+    restarts_in_new_terms,
+    smaller_actions,
+)
 from ds101.labs.specification import Stage
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.student_nodes import configured
@@ -67,6 +74,13 @@ RAFT_AS_VOTER = ModelCheckStage(
     partial(among_peers, settings={"cast": "Raft and rivals"}),
     options={"timers": 3, "crashes": 1, "prunes": student_campaigned},
     display_name="model checking, one node with competing candidates",
+)
+NEW_TERMS = SimulationStage(
+    "Raft in new terms",
+    configured(among_peers),
+    TrialGenerator(restarts_in_new_terms, 10),
+    display_name="simulation, restarts in new terms",
+    shrinking=SHRINKING,
 )
 CONTESTED = SimulationStage(
     "contested elections",

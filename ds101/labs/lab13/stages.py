@@ -12,7 +12,7 @@ from ds101.labs.lab13.scenarios.divergent_logs import (
     snapshot_over_divergent_log,
 )
 from ds101.labs.lab13.scenarios.log_histories import follower, leaderless_voter, takeover
-from ds101.labs.lab13.scenarios.lost_snapshots import lost_snapshot_trials
+from ds101.labs.lab13.scenarios.lost_snapshots import interrupted_snapshot_trials, lost_snapshot_trials
 from ds101.labs.lab13.scenarios.smaller_values import smaller_values
 from ds101.labs.lab13.scenarios.systems import busy_cluster, cluster, growth_trials, leader
 from ds101.labs.stages import SimulationStage
@@ -83,6 +83,7 @@ DIVERGENT_FOLLOWER = replace(_compact, shrinking=DONOR_SHRINKING).simulation(
     "snapshot over a divergent log", TrialGenerator(snapshot_over_divergent_log, 30, CRASH_SHARE)
 )
 LOST_SNAPSHOTS = _compact.simulation("lost snapshots", lost_snapshot_trials)
+INTERRUPTED_SNAPSHOTS = _compact.simulation("interrupted snapshots", interrupted_snapshot_trials)
 COMPACT_STAGES = (
     _compact.simulation(
         "follower that becomes leader",

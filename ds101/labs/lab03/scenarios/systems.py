@@ -151,8 +151,8 @@ def growing_silences(random: Random) -> System:
 
     Each silence that defeats a doubled timeout is followed by one that is slightly too short to justify a suspicion.
     """
-    period = random.choice((max(PERIODS), *PERIODS))
-    system = _system(random, 2, settle_rounds=12, period=period)
+    # With a shorter period, the required timeout could stay below an hour, which would hide a limit of that length.
+    system = _system(random, 2, settle_rounds=12, period=max(PERIODS))
     unit = system.unit
     timeout = system.settings["TIMEOUT"]
     watcher, peer = random.sample(system.names, 2)

@@ -10,14 +10,14 @@ from ds101.labs.lab06.analysis.findings import ROUNDING, essential_events
 from ds101.labs.lab06.analysis.holder_state import EXPIRY, RESPONSIVENESS, HolderModel
 from ds101.labs.lab06.given import STORE, Written
 from ds101.labs.lab06.scenarios.systems import AUDITOR
-from ds101.labs.lab06.stages import HOLDER_SIMULATION, SYSTEM_STAGES
+from ds101.labs.lab06.stages import HOLDER_SIMULATION, LATE_REFUSALS, SYSTEM_STAGES
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 from ds101.verdict import Verdict
 
 timed_property = partial(property_of, "lab06", liveness=True, trace_filter=essential_events)
-holder_property = partial(timed_property, needs=("Holder",), stages=(HOLDER_SIMULATION,))
+holder_property = partial(timed_property, needs=("Holder",), stages=(HOLDER_SIMULATION, LATE_REFUSALS))
 system_property = partial(timed_property, needs=("Store", "LockService", "Holder"), stages=SYSTEM_STAGES)
 
 NO_EARLIER_TURN = Requirement(

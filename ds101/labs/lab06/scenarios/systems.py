@@ -22,6 +22,7 @@ HOLDERS = ("n1", "n2", "n3", "n4", "n10", "n11", "n5", "n6", "n7", "n12")
 AUDITOR = "audit"  # The client that uses the system at the end. Earlier replay lines contain this name.
 RECOVERY_LEASES = 4
 FIRST_TOKENS = (1, 1, 8, 98, 2**53)
+REFUSED_TOKEN = 2  # `ErraticStore` refuses the writes with this token, and accepts those with the next two.
 PROCESS_TIMING = {"LEASE": 0.5, "DRIFT": 1.1, "RENEWAL": 0.1}
 
 
@@ -162,6 +163,22 @@ def holders(random: Random) -> System:
         max_clients=4,
         max_operations=40,
         fixed_workload={"early": [Call("n1", Save("first"), system.timeout, timing["RENEWAL"] / 2)]},
+    )
+
+
+def late_refusals(random: Random) -> System:
+    """One holder with a steady stream of writes, whose refusals arrive after it has acquired a new lease."""
+    system = holders(random)
+    lease = system.unit
+    behavior = {"PHASES": (0.0, None), "PHASE_SCALE": 0.8, "FIRST_TOKEN": REFUSED_TOKEN, "MAX_REPLY_DELAY": 4.0}
+    saves = [Call("n1", Save(f"v{number}"), lease / 16, lease / 16) for number in range(60)]
+    return replace(
+        system,
+        settings={**system.settings, **behavior},
+        operations=(),
+        faults=(),
+        crashable=(),
+        fixed_workload={"ada": saves},
     )
 
 

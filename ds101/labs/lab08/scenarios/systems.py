@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import permutations
 from random import Random
 
 from ds101.history import Call
@@ -21,6 +22,7 @@ from ds101.labs.lab08.given import (
 from ds101.labs.lab08.scenarios.workloads import AUDITOR, Workload
 from ds101.trials import System, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
     CRASH,
     CRASH_LOOP,
@@ -151,6 +153,30 @@ def unreliable_links(random: Random, *, transactions: bool) -> System:
     window = Window(system.warm_up, 20 * system.unit, system.unit)
     fixed_faults = LOSSY_AND_STALE.between(pair).draw(random, (), window)
     return replace(system, max_operations=24, fixed_faults=fixed_faults)
+
+
+def lost_decisions(random: Random, *, transactions: bool) -> System:
+    """A client that continues at once after a transfer, one of whose decisions is lost in each direction.
+
+    If the client got its reply too early, its next request replaces the result that a locked shard still needs.
+    """
+    settings = _draw_settings(random, servers=2, SHARDS=5, OPENING_BALANCE=250)
+    workload = Workload(random, settings, transactions=transactions)
+    system = _store(random, workload)
+    start = 5 * system.unit  # The shards have usually reached their first owners by now.
+    losses: list[FaultEvent] = []
+    for sender, receiver in permutations(workload.servers):
+        drop = Decided.__name__, sender, receiver, 1
+        losses += begin_and_end(start, DEADLINE * system.unit, "drop", *drop, number=len(losses))
+    return replace(
+        system,
+        operations=[workload.transfer_and_reads],
+        timeout=3 * system.unit,
+        max_clients=1,
+        max_operations=1,
+        warm_up=start,
+        fixed_faults=losses,
+    )
 
 
 def mixed_faults(random: Random, *, transactions: bool) -> System:

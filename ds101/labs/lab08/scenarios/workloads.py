@@ -26,6 +26,7 @@ CONFUSABLE_SHARDS = (0, 1, 2, 9, 10, 11)  # As strings, these numbers sort diffe
 DEPOSITS_CHANCE = 0.25  # A trial of transactions has deposits and payments even though its accounts start with money.
 DEPOSIT_CHANCE = 0.4  # In a trial with deposits, an update of several accounts is a deposit or payment, not a transfer.
 BOUNDARY_AMOUNT_CHANCE = 0.25  # An amount is the opening balance, half of it, or one more than it.
+DESCENDING_READS_CHANCE = 0.8  # The reads after a transfer begin with the shard that is usually locked last.
 ALL_SHARDS_CHANCE = 0.3  # A reassignment includes the shards that no client uses.
 
 
@@ -115,6 +116,13 @@ class Workload:
         amounts = {payee: self._random.randint(1, 9) for payee in payees}
         amounts[payer] = -sum(amounts.values())
         return self._to_each_server(Update(turn.client, NEXT, amounts))
+
+    def transfer_and_reads(self, turn: Turn) -> list[Call]:
+        """Make a wide transfer, and then read its accounts one at a time, so that each shard sees a newer request."""
+        calls = self.wide_transfer(turn)
+        for shard in sorted(self.shards, reverse=self._random.random() < DESCENDING_READS_CHANCE):
+            calls += self._to_each_server(Update(turn.client, NEXT, {self._accounts[shard][0]: 0}))
+        return calls
 
     def read(self, turn: Turn) -> list[Call]:
         """Read one account, or as many as a request may name."""

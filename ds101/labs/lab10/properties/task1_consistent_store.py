@@ -15,7 +15,7 @@ from ds101.labs.lab10.analysis.requests import Connectivity, requests
 from ds101.labs.lab10.given import Done, Read, Refused, Value, Write
 from ds101.labs.lab10.properties.non_triviality import NO_VALUE_READ, holds_if_nontrivial, returned_values
 from ds101.labs.lab10.scenarios.systems import MAX_DELAY
-from ds101.labs.lab10.stages import CONSISTENT, CONSISTENT_STAGES, MODEL_CHECK_STAGES
+from ds101.labs.lab10.stages import CONSISTENT, CONSISTENT_STAGES, LATE_REPLIES, MODEL_CHECK_STAGES
 from ds101.labs.specification import property_of
 from ds101.labs.stages.trace_filters import requests_and_faults
 from ds101.trace import Trace
@@ -67,7 +67,7 @@ def with_refusals_resolved(history: History) -> Iterator[Operation]:
     "return an older one? Can two writes get the same tag, or can a late message or a crash take a replica back "
     "to an older value?",
     needs=(CONSISTENT,),
-    stages=(*MODEL_CHECK_STAGES, *CONSISTENT_STAGES),
+    stages=(*MODEL_CHECK_STAGES, LATE_REPLIES, *CONSISTENT_STAGES),
     trace_filter=_shortened,
 )
 def linearizability(run: Run | View) -> CheckResult:

@@ -11,7 +11,7 @@ from ds101.labs.lab12.analysis.leadership import reigns
 from ds101.labs.lab12.analysis.rules import Rule
 from ds101.labs.lab12.analysis.violations import MESSAGES, check_rules, protocol_events
 from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
-from ds101.labs.lab12.stages import SAFETY_STAGES, SINGLE_VOTE_STAGES, TIMED_STAGES, student_campaigned
+from ds101.labs.lab12.stages import NEW_TERMS, SAFETY_STAGES, SINGLE_VOTE_STAGES, TIMED_STAGES, student_campaigned
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.verdict import Verdict
@@ -69,7 +69,7 @@ def election_restriction(run: Run | View) -> CheckResult:
     display_name="term monotonicity",
     hint="Which of your handlers does not check the term of its message first? Is every new term stored?",
     needs=("Raft",),
-    stages=TIMED_STAGES,
+    stages=(NEW_TERMS, *TIMED_STAGES),
     trace_filter=protocol_events,
 )
 def term_monotonicity(run: Run) -> CheckResult:

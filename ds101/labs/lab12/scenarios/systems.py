@@ -17,7 +17,7 @@ from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.reductions import with_smaller_field
 from ds101.trials.system import Operation, node_names
-from ds101.trials.trial import Settings
+from ds101.trials.trial import Settings, TimedCall
 from ds101.units import Seconds
 from ds101.world.faults import ANY, ANY_NODE
 
@@ -193,6 +193,36 @@ def one_node(part: str, random: Random) -> System:
         settle=final_timeouts * longest,
         audit={"audit": audit} if is_voter else {},
         latency=(shortest / 200, shortest / 60),
+    )
+
+
+def restarts_in_new_terms(random: Random) -> System:
+    """Rounds in which `Raft` learns a higher term from one message, crashes, and then starts an election.
+
+    In random trials, a vote or an election almost always stores the term before the next crash, which hides a handler
+    that does not store it.
+    """
+    system = one_node("Raft", random)
+    subject, (director,) = system.settings["SUBJECT"], system.servers
+    peers = [name for name in system.names if name != subject]
+    shortest, longest = system.settings["ELECTION_TIMEOUT"]
+    calls: list[Call] = []
+    crashes: list[FaultEvent] = []
+    for number in range(random.randint(2, 4)):
+        begin = round(number * 2 * longest, 6)
+        kind = random.choice((HEARTBEAT, HEARTBEAT, REQUEST))
+        action = PeerAction(kind, random.choice((1, 2, 6)), "", _any_sender(random), copies=1, rival_copies=0)
+        calls.append(TimedCall(director, action, shortest, at=begin))
+        crash_at, restart_at = round(begin + shortest / 2, 6), round(begin + shortest, 6)
+        crashes += begin_and_end(crash_at, restart_at, "crash", subject, number=len(crashes))
+    return System(
+        nodes=system.nodes,
+        unit=shortest,
+        settings={**system.settings, "BALLOTS": [_ballots(random, peers, subject, win_chance=1.0)]},
+        fixed_workload={"ada": calls},
+        fixed_faults=crashes,
+        settle=3 * longest,
+        latency=system.latency,
     )
 
 
