@@ -67,8 +67,6 @@ EQUIVALENT = {  # By solution.
         "RaftNode.handle_append: `AppendReply(self.term, type(False)(), self.end)` for `AppendReply(self.term, "
         "False, self.end)`": NO_EFFECT,
         "RaftNode.handle_append: `index >= self.base` for `index > self.base`": SNAPSHOT_IS_COMMITTED,
-        "RaftNode.handle_append_reply: `not self.adopt_term(reply.term)` for `not self.adopt_term(reply.term) or "
-        "not self.leader_term`": NOT_LEADER,
         "RaftNode.handle_append_reply: `2` for `1`": EXTRA_STEP,
         "RaftNode.handle_append_reply: `2` for `1` (2)": EXTRA_STEP,
         "RaftNode.handle_append_reply: without `break`": IDEMPOTENT,
@@ -103,21 +101,14 @@ EQUIVALENT = {  # By solution.
         "'')`": NO_OP_CONTENT,
         "Leader.count: `Request(self.id, self.durable.term, type('')())` for `Request(self.id, self.durable.term, "
         "'')`": NO_OP_CONTENT,
-        "Leader.handle_append_reply: `not self.adopt_term(reply.term)` for `not self.adopt_term(reply.term) or not"
-        " self.is_leader`": NOT_LEADER,
-        "Leader.handle_append_reply: `self.prev_index[follower] >= self.match_index[follower]` for "
-        "`self.prev_index[follower] > self.match_index[follower]`": EXTRA_STEP,
         "Store.adopt_term: `not self.is_leader` for `was_leader and (not self.is_leader)`": CLIENT_RETRIES,
         "Store.adopt_term: without `for address in self.waiting.values(): ...`": CLIENT_RETRIES,
         "Store.adopt_term: without `self.send(address, NotLeader())`": CLIENT_RETRIES,
-        "Store.adopt_term: without `self.waiting = {}`": CLIENT_RETRIES,
         "CompactStore.advance: `len(self.log_.entries) >= 2 * self.MOST_ENTRIES` for `len(self.log_.entries) > 2 *"
         " self.MOST_ENTRIES`": SNAPSHOT_TIMING,
         "CompactStore.advance: `3` for `2`": SNAPSHOT_TIMING,
         "CompactStore.handle_append: without "
         "`self.set_timer(ElectionTimeout(), after=self.ELECTION_TIMEOUT)`": EXTRA_ELECTION,
-        "CompactStore.handle_append: `AppendReply(message.term, True, type(self.log_.start)())` for "
-        "`AppendReply(message.term, True, self.log_.start)`": EXTRA_STEP,
         "CompactStore.install_snapshot: without "
         "`self.set_timer(ElectionTimeout(), after=self.ELECTION_TIMEOUT)`": EXTRA_ELECTION,
         "CompactStore.install_snapshot: `message.last_included_index >= self.committed` for "
