@@ -207,6 +207,18 @@ def test_a_vote_that_a_crash_kept_from_being_sent_may_be_repeated(candidate: str
     assert Monitor(run_of(builder)).result(Rule.LOG).verdict is verdict
 
 
+@pytest.mark.parametrize(("is_interrupted", "verdict"), [(True, HOLDS), (False, BROKEN)])
+def test_a_crash_during_an_election_timeout_may_hide_any_higher_term(is_interrupted: bool, verdict: Verdict) -> None:
+    builder = TraceBuilder(NODES)
+    exchange(builder, *elected("n1", "n2", 3))
+    timeout = builder.event("fire", "n3", type="ElectionTimeout")
+    builder.event("crash", "n3", cause=timeout if is_interrupted else None)
+    builder.event("restart", "n3")
+    exchange(builder, "n1", "n3", sends(3, (0, 0)), AppendReply(4, False, 0))
+    builder.message("n3", "n1", RequestVote(8, 0, 0))
+    assert Monitor(run_of(builder)).result(Rule.HEARTBEAT).verdict is verdict
+
+
 def test_violations_of_election_safety_are_reported() -> None:
     assert "1 of 3 votes" in election_safety.check(led(("n1", "n2", sends(3, (0, 0))))).headline
     twice = led(elected("n1", "n3", 3), elected("n2", "n3", 3))

@@ -79,7 +79,7 @@ class _Delivery(NamedTuple):
 class _Node:
     term: int = 0  # A lower bound. A crash resets it to `sent_term`.
     sent_term: int = 0
-    max_term: int = 0
+    max_term: float = 0  # An upper bound, which is infinite while the node may have a term that it never sent.
     log: dict[int, int] = field(default_factory=lambda: {0: 0})  # The terms of the entries that it certainly has.
     acknowledged: tuple[int, int] = (0, 0)  # Its latest term with a successful reply, and the highest index in it.
     min_commit: int = 0
@@ -185,7 +185,7 @@ class Monitor:
 
     def _crash(self, node: _Node, event: Event) -> None:
         if event.cause not in (None, node.last_message):  # A timer may have stored a new term without announcing it.
-            node.max_term += 1
+            node.max_term = inf  # Skipping terms is safe, so the new term may be any higher one.
         node.max_commit = max(node.max_commit, node.delivery.max_commit if node.delivery else 0)
         node.term, node.heard_at, node.delivery = node.sent_term, -inf, None
         node.min_commit = node.candidate_in = 0
@@ -196,7 +196,7 @@ class Monitor:
         node.term = max(node.term, event.body["term"])
         self._may_adopt(node, event, node.term)
 
-    def _may_adopt(self, node: _Node, event: Event, term: int) -> None:
+    def _may_adopt(self, node: _Node, event: Event, term: float) -> None:
         """Note a term that the node may have adopted or ignored. Its next message shows which it did."""
         node.max_term = max(node.max_term, term)
         if node.leadership and node.leadership.term < term:
