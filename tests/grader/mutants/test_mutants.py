@@ -117,9 +117,12 @@ def test_every_change_listed_as_equivalent_is_still_generated(lab: str) -> None:
 @pytest.mark.soak
 @pytest.mark.parametrize("lab", labs())
 def test_changes_listed_as_equivalent_get_full_points(lab: str) -> None:
+    rejected = []
     for solution in designs(lab):
         changes = list(equivalent_changes(lab, solution))
-        assert uncaught(lab, solution, changes) == changes, solution
+        accepted = uncaught(lab, solution, changes)
+        rejected += [f"{solution}, {change}" for change in changes if change not in accepted]
+    assert rejected == []
 
 
 def test_an_edit_that_no_longer_matches_the_solution_raises_an_error() -> None:
