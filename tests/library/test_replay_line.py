@@ -93,11 +93,24 @@ def test_the_line_of_a_failing_trial_repeats_the_run(cell, safety):
     counterexample = cell(f"""
 import ds101.trials
 trial = ds101.trials.Trial(1, workload=(("a", (ds101.Call("n1", Sell()),)),))
-ds101.trials.Counterexample.of(trial, Stock, lambda run: not run.sent("Sold"), safety={safety})
+ds101.trials.Counterexample.of(trial, Stock, lambda run: False, safety={safety})
 """)
     replayed = cell(printed_line(counterexample))
     assert replayed
     assert replayed.run.trace.events == counterexample.run.trace.events
+
+
+def test_the_line_of_a_truncated_run_repeats_it_and_continues(cell):
+    counterexample = cell("""
+import ds101.trials
+trial = ds101.trials.Trial(1, workload=(("a", (ds101.Call("n1", Sell()),)),))
+ds101.trials.Counterexample.of(trial, Stock, lambda run: not run.sent("Sold"), safety=True)
+""")
+    events = counterexample.run.trace.events
+    assert (events[-1].kind, events[-1].type) == ("send", "Sold")
+    replayed = cell(printed_line(counterexample))
+    assert replayed
+    assert replayed.run.trace.events[: len(events)] == events
 
 
 def test_the_line_uses_a_class_that_was_fixed_afterward(cell):
