@@ -68,6 +68,8 @@ def model_check(namespace: Mapping[str, Any]) -> Report:
         summary = f"Every property holds. The search covered all {states} that this model can reach."
     else:
         summary = f"Every goal was reached after searching {states}."
+    if result.verdict is not Verdict.INCONCLUSIVE and (evidence := str(result.evidence)):
+        summary += f" Evidence: {evidence}."
     return Report(result.verdict, summary)
 
 

@@ -26,6 +26,7 @@ Exploration(broken: the invariant "one leader" does not hold, after 2 steps; 6 s
 - api.py                        the entry points, `explore` and `replay`
 - search_config.py              the nodes, clients and network that a search shares with its replays
 - result.py                     the results of a search
+- evidence.py, activity.py      what a search exercised, and the record from which that is derived
 - view.py                       the read-only state that an invariant receives
 - client_history.py             reconstruction of the client history from a state
 - predicates.py                 memoized invariants, goals and prunes
@@ -55,13 +56,15 @@ from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
     from ds101.explorer.api import explore, replay
+    from ds101.explorer.evidence import Evidence
     from ds101.explorer.result import Exploration, Violation, Witness
     from ds101.explorer.view import Sent, View
 
-__all__ = ["Exploration", "Sent", "View", "Violation", "Witness", "explore", "replay"]
+__all__ = ["Evidence", "Exploration", "Sent", "View", "Violation", "Witness", "explore", "replay"]
 __getattr__, __dir__ = lazy_imports(
     __name__,
     {
+        "Evidence": "evidence",
         "Exploration": "result",
         "Reached": "result",
         "Sent": "view",

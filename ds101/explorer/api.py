@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import reprlib
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
@@ -10,9 +11,10 @@ from ds101.draw.text_format import counted
 from ds101.errors import HandlerTimeout, Mistake
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.determinism import RestartSearch
-from ds101.explorer.limits import Limits
+from ds101.explorer.evidence import Evidence, evidence_of, record_only
+from ds101.explorer.limits import Limits, state_limit_reason
 from ds101.explorer.liveness import Lasso, Liveness
-from ds101.explorer.predicates import MemoizedPredicate, predicates
+from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction, named_predicates
 from ds101.explorer.random_walk import Walk, run_random_walks
 from ds101.explorer.result import Exploration, ReplayedRun, Violation, Witness
 from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule
@@ -57,7 +59,8 @@ def explore(
     """Model check a protocol by trying every interleaving of deliveries, timeouts and faults.
 
     The arguments from `crashes` to `duplicates` are budgets. Each is the maximum number of such events on a single
-    path, or None for no limit. A search that reaches `depth`, `states`, `seconds` or `memory` is inconclusive.
+    path, or None for no limit. A search that reaches `depth`, `states`, `seconds` or `memory` is inconclusive,
+    and so is one that tested nothing, for example because no call completed or none of the allowed faults occurred.
 
     Args:
         nodes: A node class, or a mapping from node names to classes.
@@ -89,7 +92,7 @@ def explore(
         memory: The maximum number of bytes by which the process may grow.
 
     Returns:
-        The verdict and search statistics, with a counterexample if a property is violated.
+        The verdict, its evidence and search statistics, with a counterexample if a property is violated.
 
     Raises:
         Mistake: If an argument is invalid, a handler is nondeterministic, the protocol lacks the declared symmetry, or
@@ -98,21 +101,50 @@ def explore(
     """
     classes = classes_by_name(nodes, n)
     budgets = Budgets(crashes, restarts, timers, timeouts, partitions, drops, duplicates)
-    config = SearchConfig(classes, dict(clients or {}), network)
-    schedule = start.schedule if isinstance(start, Witness) else start or ""
+    config = SearchConfig(classes, _clients_by_name(clients), network)
+    schedule = "" if start is None else _schedule_of(start, "start")
     limits = Limits(states, depth, seconds, memory)
-    features = StateFeatures(idle=bool(eventually))
-    if eventually:
+    # The arguments are read only once, because an iterator would be empty in a second attempt.
+    properties = {
+        "invariants": named_predicates(invariants, "invariants"),
+        "goals": named_predicates(goals, "goals"),
+        "prunes": named_predicates(prunes, "prunes"),
+        "eventually": named_predicates(eventually, "eventually"),
+    }
+    features = StateFeatures(idle=bool(properties["eventually"]))
+    if properties["eventually"]:
         _check_eventually(network, timers, symmetry, depth)
     while True:
         try:
             with limits.progress, limits.handler_deadline():
-                properties = (invariants, goals, prunes, eventually)
                 return _SearchDriver(config, budgets, features, schedule, limits, properties, symmetry).run()
         except RestartSearch as restart:
             features = features._replace(**{restart.feature: True})
         except OutOfTime as error:  # Time ran out inside a predicate or a client's generator.
             raise HandlerTimeout(with_location(str(error), user_frames(error))) from None
+
+
+def _clients_by_name(clients: object) -> dict[str, Any]:
+    """Return the `clients` argument as a dict, or raise `Mistake` if it is not one."""
+    try:
+        return dict(clients or {})  # type: ignore[call-overload, no-any-return]  # A list of pairs works too.
+    except (TypeError, ValueError):
+        raise Mistake(
+            f"clients={reprlib.repr(clients)} is invalid. Give each client a name and a list of calls, as in "
+            'clients={"ada": [Call("n1", Get())]}.'
+        ) from None
+
+
+def _schedule_of(run: object, argument: str) -> str:
+    """Return the schedule of a run that is given as a string or a `Witness`, or else raise `Mistake`."""
+    if isinstance(run, Witness):
+        return run.schedule
+    if not isinstance(run, str):
+        raise Mistake(
+            f"{argument}= must be a schedule or a Witness, but its type is {type(run).__name__}. "
+            'Pass result.violation.schedule or result.reached["name"].schedule from an earlier search.'
+        )
+    return run
 
 
 def _check_eventually(network: str, timers: int | None, symmetry: Any, depth: int | None) -> None:
@@ -145,8 +177,8 @@ def replay(
     Raises:
         Mistake: If a step is not possible, which usually means that the schedule was recorded for other nodes.
     """
-    config = SearchConfig(classes_by_name(nodes, n), dict(clients or {}), network)
-    return ReplayedRun(**vars(config.build_witness("replay", "", schedule)))
+    config = SearchConfig(classes_by_name(nodes, n), _clients_by_name(clients), network)
+    return ReplayedRun(**vars(config.build_witness("replay", "", _schedule_of(schedule, "schedule"))))
 
 
 class _SearchDriver:
@@ -159,17 +191,18 @@ class _SearchDriver:
         features: StateFeatures,
         schedule: str,
         limits: Limits,
-        properties: Sequence[Any],
+        properties: Mapping[str, Mapping[str, PredicateFunction]],
         symmetry: Any,
     ) -> None:
         self.config, self.limits, self.schedule = config, limits, schedule
         self.space = config.space(budgets, features, schedule)
         reader = self.reader = StateReader(self.space)
-        names = ("invariants", "goals", "prunes", "eventually")
-        *state_predicates, self.eventually = (
-            predicates(functions, name, reader) for functions, name in zip(properties, names, strict=True)
-        )
-        self.predicates = Predicates(*state_predicates)
+        memoized = {
+            kind: [MemoizedPredicate(name, function, reader) for name, function in functions.items()]
+            for kind, functions in properties.items()
+        }
+        self.predicates = Predicates(memoized["invariants"], memoized["goals"], memoized["prunes"])
+        self.eventually = memoized["eventually"]
         self.symmetry = self._symmetry(symmetry) if symmetry else None
         self.initial_states = self._initial_states()
         self.search = Search(self.space, self.predicates, list(self.initial_states), self.symmetry)
@@ -187,7 +220,9 @@ class _SearchDriver:
         """Return the initial states, each with the schedule that leads to it."""
         if self.schedule:
             with self.space.without_budgets():
-                return {follow_schedule(self.space, self.schedule)[-1][2]: self.schedule}
+                run = follow_schedule(self.space, self.schedule)
+            record_only(self.space, run)
+            return {run[-1][2]: self.schedule}
         runs = self.space.initial_runs()
         return {run[-1][2] if run else self.space.blank(): format_schedule(self.space, run) for run in runs}
 
@@ -199,6 +234,10 @@ class _SearchDriver:
         if not search.is_done and len(search.seen) < limits.states:
             walk = run_random_walks(self.space, self.predicates, list(self.initial_states), limits, limits.depth)
             search.resume(limits, limits.states, limits.depth if walk is None else _steps_of(walk))
+        elif search.stopped == state_limit_reason(STATES_BEFORE_WALKS):
+            search.stopped = state_limit_reason(limits.states)  # The first phase went past both limits at once.
+        if search.has_found_all:
+            search.stopped = ""  # A witness for each goal is all that was asked for, so no limit matters.
         if search.broken is None and walk is not None:
             broken, initial, path = walk
             return self._result(self._violation(broken, initial, path, shortest=False))
@@ -303,13 +342,18 @@ class _SearchDriver:
         search = self.search
         missed = tuple(goal.name for goal in self.predicates.goals if goal.name not in search.reached)
         reason = "" if violation else self._inconclusive_reason()
-        broken = violation is not None or (missed and not reason)
-        if violation is None and not (search.level or reason):
+        exhausted = not (search.level or reason)
+        if violation is None and exhausted:
             self.reader.audit.finish()
-        verdict = Verdict.BROKEN if broken else Verdict.INCONCLUSIVE if reason else Verdict.HOLDS
+        evidence = evidence_of(self.space, self.reader.audit.queried_types)
+        if violation is not None or (missed and not reason):
+            verdict = Verdict.BROKEN
+        else:
+            reason = reason or self._why_nothing_was_tested(evidence)
+            verdict = Verdict.INCONCLUSIVE if reason else Verdict.HOLDS
         return Exploration(
             verdict,
-            exhausted=not (search.level or reason),
+            exhausted=exhausted,
             states=len(search.seen),
             depth=search.depth,
             transitions=search.transitions,
@@ -320,6 +364,7 @@ class _SearchDriver:
             violation=violation,
             reached=self._reached(),
             missed=missed,
+            evidence=evidence,
         )
 
     def _inconclusive_reason(self) -> str:
@@ -329,7 +374,20 @@ class _SearchDriver:
                 return reason
         if self.search.undecided:
             return f"an invariant was inconclusive in {counted(self.search.undecided, 'state')}"
+        for goal in self.predicates.goals:
+            if goal.was_inconclusive and goal.name not in self.search.reached:
+                return f'the goal "{goal.title}" was inconclusive in some states'
         return self.search.stopped
+
+    def _why_nothing_was_tested(self, evidence: Evidence) -> str:
+        """Return the reason that the absence of a counterexample proves nothing, or an empty string."""
+        if self.search.has_found_all and not self.eventually:
+            return ""  # The witnesses of the goals are the evidence.
+        if self.search.pruned >= len(self.search.seen):
+            return "every state was pruned, so the search took no step"
+        if self.space.features.history and not evidence.called:
+            return "a property reads view.history, but no client made a call. Pass clients="
+        return evidence.why_insufficient()
 
 
 def _steps_of(walk: Walk) -> int:

@@ -7,6 +7,7 @@ That captures the real-time order, which is the only timing information that the
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -53,6 +54,8 @@ class Client:
                 f"clients[{name!r}] must be a list of Calls or a generator function. Pass the function without calling "
                 "it, because it is run from the start for each interleaving."
             )
+        if self._is_adaptive:
+            _check_generator_function(name, steps)
         self.locals: list[ClientLocal] = []
         self._ids: dict[ClientLocal, int] = {}
         self.symmetric_nodes: set[str] = set()  # Calling one of these interchangeable nodes would break the symmetry.
@@ -60,7 +63,7 @@ class Client:
         self.id_of(ClientLocal(0, False, ()))
         # Report a misspelled node even if the search never gets that far.
         for call in () if self._is_adaptive else steps:
-            self._validate_call(call)
+            self._check_call(call)
 
     def id_of(self, local: ClientLocal) -> int:
         """Return the id of a local state, assigning one if the state is new."""
@@ -90,11 +93,12 @@ class Client:
         return None if reply is None else decode_body(self._types[reply[0]], msgspec.json.decode(reply[1]))
 
     def _validate_call(self, call: Any) -> Call | None:
-        if call is None:
-            return None
+        return None if call is None else self._check_call(call)
+
+    def _check_call(self, call: Any) -> Call:
         if not isinstance(call, Call):
             raise Mistake(f"Each step of a client must be a Call, such as Call('n1', Get('x')), but one is {call!r}.")
-        if call.node not in self._classes:
+        if not isinstance(call.node, str) or call.node not in self._classes:
             raise Mistake(f"There is no node {call.node!r}. The nodes are {', '.join(self._classes)}.")
         if call.node in self.symmetric_nodes:
             raise Mistake(
@@ -145,9 +149,20 @@ class Client:
         return (*done, ClientOperation((), "open", None)) if self._is_adaptive else ()
 
 
+def _check_generator_function(name: str, steps: Callable[..., Any]) -> None:
+    try:
+        inspect.signature(steps).bind()
+    except TypeError:
+        raise Mistake(f"clients[{name!r}] must be a function that takes no arguments.") from None
+    except ValueError:
+        pass  # Some built-in functions have no signature.
+
+
 def _next_call_after(steps: Callable[[], Iterable[Call]], replies: Sequence[Any]) -> Any:
     """Run a client's generator from the start, and return the call that it makes after these replies."""
     run = steps()
+    if not isinstance(run, Iterable):
+        raise Mistake(f"A client's function must yield its calls or return a list of them, but it returned {run!r}.")
     try:
         if isinstance(run, Generator):
             call = next(run)

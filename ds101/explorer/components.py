@@ -6,9 +6,11 @@ them. A move adds a delta and sets some bits, so applying it costs little more t
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import Protocol
 
+from ds101.explorer.activity import Action, Activity
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.clients import Client
 from ds101.explorer.fault_state import Environments
@@ -20,8 +22,9 @@ from ds101.explorer.transitions import START, Event, LocalTransition, Transition
 WIDTH = 32  # Bits per field.
 
 
-# Moves grouped for speed: deltas of free moves that send nothing, (delta, mask) of free moves that send, and the rest.
-Flat = tuple[list[int], list[tuple[int, int]], list[Move]]
+# Moves grouped for speed: deltas of free moves that send nothing, (delta, mask) of free moves that send, the union of
+# those masks, and the remaining moves.
+Flat = tuple[list[int], list[tuple[int, int]], int, list[Move]]
 
 
 class EnabledMoves:
@@ -43,6 +46,7 @@ class EnabledMoves:
 class ComponentHost(Protocol):
     """The part of a state space that a component uses."""
 
+    activity: Activity
     budgets: Budgets
     environments: Environments
     messages: MessageTable
@@ -97,7 +101,10 @@ class Component:
         self, step: Step, before: int, after: int, sends: tuple[int, ...], *costs: str, clears: bool = False
     ) -> Move:
         """Build the move from one local state to another."""
-        cost = self.space.environments.cost_id(self.space.budgets.cost(*costs))
+        cost = self.space.environments.cost_id(self.space.budgets.cost(*costs), Action.of(step, costs))
+        if len(set(sends)) < len(sends):
+            repeated = tuple(envelope for envelope, copies in Counter(sends).items() if copies > 1)
+            self.space.activity.resent |= self.space.mask_of(repeated)
         delta = (after - before) << self.shift
         return Move(-1 - cost if step.error else cost, delta, self.space.mask_of(sends), clears, sends, step)
 
@@ -138,6 +145,8 @@ class NodeComponent(Component):
             step = Step(kind, self.position, event, outcome.choices, outcome.point, outcome.error)
             if outcome.error or outcome.sends or outcome.after != local or self.space.idle_steps:
                 yield self._move(step, local, outcome, *costs)
+            else:
+                self.space.activity.actions.add(Action.of(step, costs))  # The handler ran, but changed nothing.
 
     def _move(self, step: Step, local: int, outcome: LocalTransition, *costs: str) -> Move:
         if outcome.point is None:
@@ -160,4 +169,5 @@ class ClientComponent(Component):
     def reactions(self, local: int, envelope: int, kind: StepKind = "answer", *costs: str) -> Iterator[Move]:
         after = self.client.answered(local, self.space.messages.envelopes[envelope])
         if after is not None:
+            self.space.activity.has_reply = True
             yield self.move(Step("answer", self.position, envelope), local, after, (), *costs)

@@ -71,6 +71,8 @@ class PreparedMove(NamedTuple):
 class DeliverOnceSpace(Space):
     """A state space whose network delivers each message once, in the order that `queues` allows."""
 
+    has_network_budgets = True
+
     def __init__(
         self,
         classes: Mapping[str, type[Node]],
@@ -139,6 +141,9 @@ class DeliverOnceSpace(Space):
             inbox, inboxes = fields[field], self.inboxes[receiver]
             cached = inboxes.puts.get((inbox, envelopes))
             after += ((inboxes.put(inbox, envelopes) if cached is None else cached) - inbox) << WIDTH * field
+        if not mask:
+            return after
+        self.activity.resent |= state & mask
         return after | mask
 
     def _prepare(self, component: Component, key: tuple[int, int, int]) -> list[PreparedMove]:

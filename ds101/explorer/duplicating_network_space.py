@@ -46,7 +46,10 @@ class DuplicatingNetworkSpace(Space):
         payments = self.environments.payments[fields[-1]]
         for component, local in zip(self.components, fields):  # noqa: B905  # The row also has the environment.
             enabled = component.enabled.get(local) or component.enabled_in(local)
-            silent, sending, others = enabled.flat.get(state & enabled.relevant) or self._flat(component, local, state)
+            flat = enabled.flat.get(state & enabled.relevant) or self._flat(component, local, state)
+            silent, sending, sent, others = flat
+            if sent and self.features.sent:
+                self.activity.resent |= state & sent
             for delta in silent:
                 add(state + delta)
             if receivable == -1:
@@ -83,6 +86,7 @@ class DuplicatingNetworkSpace(Space):
         """Append the state after a move to the list, if the budgets allow the move."""
         paid = self.environments.pay(fields[-1], move.cost if move.cost >= 0 else -1 - move.cost)
         if paid is not None:
+            self.activity.resent |= state & move.mask
             after = (state + move.delta + paid) | (move.mask & receivable)
             states.append(after & ~self.components[move.step.position].inbox if move.clears else after)
 
@@ -100,14 +104,17 @@ class DuplicatingNetworkSpace(Space):
     def _flat(self, component: Component, local: int, state: State) -> Flat:
         """Compute and cache a component's grouped moves for its local state and the messages sent to it."""
         moves, enabled = self._enabled(component, local, state), component.enabled[local]
-        silent, sending, others = flat = enabled.flat[state & enabled.relevant] = ([], [], [])
+        silent, sending, others = [], [], []
+        sent = 0
         for move in moves:
             if move.cost != 0 or move.clears:
                 others.append(move)
             elif move.mask:
                 sending.append((move.delta, move.mask))
+                sent |= move.mask
             else:
                 silent.append(move.delta)
+        flat = enabled.flat[state & enabled.relevant] = (silent, sending, sent, others)
         return flat
 
     def _receivable(self, fields: Fields) -> int:

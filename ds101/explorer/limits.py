@@ -41,8 +41,11 @@ class Limits:
     def __post_init__(self) -> None:
         for name in ("states", "depth", "seconds", "memory"):
             value = getattr(self, name)
-            if value is not None and (not isinstance(value, int | float) or value < 0):
-                raise Mistake(f"{name}={value!r} is invalid. Pass a non-negative number.")
+            if value is None and name in ("depth", "seconds"):
+                continue
+            if not isinstance(value, int | float) or not value >= 0:  # The comparison is also false for NaN.
+                advice = ", or math.inf for no limit" if value is None else ""
+                raise Mistake(f"{name}={value!r} is invalid. Pass a non-negative number{advice}.")
         self._process = None if IN_BROWSER else psutil.Process()
         self._began, self._initial_rss = monotonic(), self._memory_usage()[0]
         self._checks = self._runs = 0

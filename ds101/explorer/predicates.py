@@ -51,7 +51,7 @@ class MemoizedPredicate:
         self.title = name.replace("_", " ")
         self.sentence = " ".join((inspect.getdoc(function) or self.title).split("\n\n")[0].split())
         self.hint = str(getattr(function, "hint", ""))
-        self.evaluations = 0
+        self.was_inconclusive = False
         self._root: DecisionNode | DecisionLeaf | None = None
 
     def answer(self, state: State, fields: Fields) -> DecisionLeaf:
@@ -73,7 +73,7 @@ class MemoizedPredicate:
     def _evaluate(self, state: State) -> DecisionLeaf:
         accesses: list[tuple[Access, Key]] = []
         answer = self._call(View(self.reader, state, accesses))
-        self.evaluations += 1
+        self.was_inconclusive |= answer.holds is None
         self._memoize(accesses, answer)
         return answer
 
@@ -125,22 +125,25 @@ class MemoizedPredicate:
         return f"<{self.name}: {self.sentence}>"
 
 
-def predicates(functions: Any, argument: str, reader: StateReader) -> list[MemoizedPredicate]:
-    """Wrap a function, a sequence of functions or a mapping of names to functions, or else raise `Mistake`."""
-    if callable(functions):
-        functions = [functions]
-    named = (
-        functions.items()
-        if isinstance(functions, Mapping)
-        else [(getattr(function, "__name__", repr(function)), function) for function in functions]
-    )
-    wrapped: list[MemoizedPredicate] = []
-    for name, function in named:
+def named_predicates(functions: Any, argument: str) -> dict[str, PredicateFunction]:
+    """Return a function, a sequence of functions or a mapping of functions by name, or else raise `Mistake`."""
+    if isinstance(functions, Mapping):
+        pairs = [(str(name), function) for name, function in functions.items()]
+    else:
+        is_collection = isinstance(functions, Iterable) and not (isinstance(functions, str) or callable(functions))
+        members = functions if is_collection else [functions]
+        pairs = [(getattr(function, "__name__", repr(function)), function) for function in members]
+    named: dict[str, PredicateFunction] = {}
+    for name, function in pairs:
         if not callable(function):
             raise Mistake(
                 f"{argument}={function!r} is invalid. Pass functions that take a view, such as one_leader(view)."
             )
         # All lambdas have the same name, so repeated names get a number.
-        duplicates = sum(earlier.name.partition(" (")[0] == name for earlier in wrapped)
-        wrapped.append(MemoizedPredicate(f"{name} ({duplicates + 1})" if duplicates else name, function, reader))
-    return wrapped
+        unique_name = name
+        number = 1
+        while unique_name in named:
+            number += 1
+            unique_name = f"{name} ({number})"
+        named[unique_name] = function
+    return named

@@ -12,6 +12,7 @@ from ds101.checks.result import CheckResult
 from ds101.draw import picture_of, steps_of
 from ds101.draw.text_format import counted
 from ds101.errors import Inconclusive, Mistake
+from ds101.explorer.evidence import Evidence
 from ds101.explorer.trace_builder import LOOP_NOTE
 from ds101.explorer.view import View
 from ds101.trace import Trace
@@ -170,7 +171,7 @@ class Exploration:
     Attributes:
         verdict: HOLDS if the search was exhaustive, every invariant held and every goal was reached, or if there were
             only goals and all were reached. BROKEN if there is a `violation`, or if an exhaustive search missed a
-            goal. Otherwise INCONCLUSIVE.
+            goal. Otherwise INCONCLUSIVE, which includes an exhaustive search that tested nothing.
         exhausted: True if the search visited every state within the budgets.
         states: The number of distinct states found.
         depth: The number of steps to the deepest states examined.
@@ -182,6 +183,7 @@ class Exploration:
         violation: The counterexample, if one was found.
         reached: A witness for each goal that was reached, by name.
         missed: The names of the goals that were not reached.
+        evidence: What the search exercised, and which budgets cut its runs short.
     """
 
     verdict: Verdict
@@ -196,6 +198,7 @@ class Exploration:
     violation: Violation | None = None
     reached: Mapping[str, Witness] = field(default_factory=dict)
     missed: tuple[str, ...] = ()
+    evidence: Evidence = field(default_factory=Evidence)
 
     def __bool__(self) -> bool:
         if self.verdict is Verdict.INCONCLUSIVE:
@@ -226,8 +229,12 @@ class Exploration:
             return f"{searched}; {self.why}"
         pruned = f", {self.pruned:,} of them pruned" if self.pruned else ""
         if self.missed:
-            return f"{' and '.join(self.missed)} can't be reached; all {searched}{pruned}"
-        return f"all {searched}{pruned}" if self.exhausted else f"{' and '.join(self.reached)} reached; {searched}"
+            outcome = f"{' and '.join(self.missed)} can't be reached; all {searched}{pruned}"
+        elif self.exhausted:
+            outcome = f"all {searched}{pruned}"
+        else:
+            outcome = f"{' and '.join(self.reached)} reached; {searched}"
+        return "; ".join(filter(None, (outcome, str(self.evidence))))
 
     def _repr_mimebundle_(self, **_: Any) -> dict[str, str]:
         bundle = {"text/plain": repr(self)}

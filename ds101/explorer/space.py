@@ -16,6 +16,7 @@ import msgspec
 
 from ds101.canonical import ByNumber, Codec
 from ds101.errors import Mistake
+from ds101.explorer.activity import Activity
 from ds101.explorer.budgets import UNLIMITED, Budgets
 from ds101.explorer.clients import Client
 from ds101.explorer.components import WIDTH, ClientComponent, Component, NodeComponent
@@ -44,6 +45,8 @@ class StateFeatures(NamedTuple):
 
 class Space:
     """The states and moves of a set of nodes and clients under some budgets. Subclasses add the network."""
+
+    has_network_budgets = False  # Whether budgets limit drops, duplicates and partitions.
 
     def __init__(
         self,
@@ -78,7 +81,8 @@ class Space:
         self._invocations: dict[tuple[Any, ...], Move] = {}
         count = len(self.names) + more_fields + 1
         self._row = struct.Struct(f"<{count}I")
-        self.environments = Environments(budgets, WIDTH * (count - 1))
+        self.activity = Activity()
+        self.environments = Environments(budgets, WIDTH * (count - 1), self.activity)
         self.low = WIDTH * count  # The message bits start here.
         self._low_mask = (1 << self.low) - 1
         self.inbox_shift = WIDTH * len(self.names) if more_fields else 0  # The offset of the inbox fields, if any.

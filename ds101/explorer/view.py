@@ -160,6 +160,9 @@ class View:
     def sent(self, kind: type[Message] | str | None = None, **having: Any) -> Sequence[Sent]:
         """Return the distinct messages that have been sent so far.
 
+        A message that was sent again with the same addresses and fields appears only once. If that happens, the result
+        of the search has a warning. To count such repeats, count them in an attribute of a node.
+
         Args:
             kind: A message class or its name. Subclasses do not match. By default, messages of any type match.
             **having: Field values that a message must have.

@@ -112,7 +112,9 @@ class ModelCheck:
 
     def _finish(self, exploration: Exploration, held: set[str]) -> None:
         self._finished = True
-        stopped_early = exploration.states < self.states and exploration.verdict is Verdict.INCONCLUSIVE
+        # An exhaustive search that tested nothing costs no points. Each property decides whether it was exercised.
+        is_incomplete = exploration.verdict is Verdict.INCONCLUSIVE and not exploration.exhausted
+        stopped_early = is_incomplete and exploration.states < self.states
         for title in self._unbroken:
             outcome = self.outcomes[title]
             outcome.coverage = f"{'all ' if exploration.exhausted else ''}{self._coverage(exploration)}"

@@ -1,0 +1,166 @@
+"""The evidence behind a search's verdict: what the search exercised, and what it left out."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ds101.draw.text_format import join_names
+from ds101.explorer.activity import Action
+from ds101.explorer.message_table import bits_of
+from ds101.explorer.schedule import PathStep
+from ds101.explorer.space import Space
+from ds101.model.node import handlers_of
+
+# The budget of each kind of fault, and the name of one such fault.
+FAULTS = {
+    "crashes": "crash",
+    "timeouts": "timeout",
+    "partitions": "partition",
+    "drops": "drop",
+    "duplicates": "duplicate",
+}
+NETWORK_FAULTS = ("partitions", "drops", "duplicates")
+MAX_LISTED_HANDLERS = 3
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """What a search exercised. `str` summarizes it in one line.
+
+    Attributes:
+        limiting_budgets: The budgets that cut runs short, with their values. A larger one would allow more steps.
+        used_handlers: The `@on` handlers that ran, such as "Store.put".
+        unused_handlers: The `@on` handlers that never ran.
+        faults: The budgets of the faults that occurred, such as "crashes".
+        missing_faults: The budgets that allow a fault that never occurred.
+        called: Whether a client made a call.
+        completed: Whether a client received a reply.
+        merged_repeats: The message types that a predicate asked `View.sent` for, and of which some run sent an
+            identical message more than once. The predicate saw only one copy.
+    """
+
+    limiting_budgets: Mapping[str, int] = field(default_factory=dict)
+    used_handlers: tuple[str, ...] = ()
+    unused_handlers: tuple[str, ...] = ()
+    faults: tuple[str, ...] = ()
+    missing_faults: tuple[str, ...] = ()
+    called: bool = False
+    completed: bool = False
+    merged_repeats: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        clauses = []
+        if self.limiting_budgets:
+            budgets = [f"{name}={value}" for name, value in self.limiting_budgets.items()]
+            clauses.append(f"{join_names(budgets)} cut runs short")
+        if self.unused_handlers:
+            clauses.append(f"{_abridged(self.unused_handlers)} never ran")
+        elif self.used_handlers:
+            clauses.append("every handler ran")
+        if self.missing_faults:
+            clauses.append(f"no {self._missing_fault_names()} occurred")
+        if self.merged_repeats:
+            clauses.append(f"warning: view.sent merged repeats of {join_names(self.merged_repeats)}")
+        return "; ".join(clauses)
+
+    def why_insufficient(self) -> str:
+        """Return the reason that the search tested nothing, or an empty string if it tested something."""
+        if self.called and not self.completed:
+            return "the clients called, but no call completed. Make the node reply to the request"
+        if self.unused_handlers and not self.used_handlers:
+            return "no handler ran. Pass clients=, or send a message or set a timer in start"
+        if self.missing_faults and not self.faults:
+            arguments = join_names(f"{name}=" for name in self.missing_faults)
+            return f"no {self._missing_fault_names()} occurred in any run. Remove {arguments}, or extend the model"
+        return ""
+
+    def _missing_fault_names(self) -> str:
+        return join_names((FAULTS[name] for name in self.missing_faults), "or")
+
+
+def _abridged(handlers: Sequence[str]) -> str:
+    others = len(handlers) - MAX_LISTED_HANDLERS
+    if others <= 1:
+        return join_names(handlers)
+    return f"{', '.join(handlers[:MAX_LISTED_HANDLERS])} and {others} other handlers"
+
+
+def record_only(space: Space, run: Sequence[PathStep]) -> None:
+    """Replace the activity with that of one run. Following a schedule also builds moves that it does not take."""
+    activity = space.activity
+    activity.actions = {Action.of(step) for _, step, _ in run}
+    # A reply that comes after the timeout is also an "answer" step, but it leaves the client unchanged.
+    activity.has_reply = any(
+        step.kind == "answer" and space.unpack(before)[step.position] != space.unpack(after)[step.position]
+        for before, step, after in run
+    )
+
+
+def evidence_of(space: Space, queried_types: Collection[str | None]) -> Evidence:
+    """Return the evidence of a finished search.
+
+    Args:
+        space: The state space that was searched.
+        queried_types: The message types that predicates passed to `View.sent`, where None stands for every type.
+    """
+    used = _used_handlers(space)
+    declared = [name for name in FAULTS if space.budgets.allows(name)]
+    occurred = _faults_that_occurred(space)
+    return Evidence(
+        limiting_budgets=_limiting_budgets(space),
+        used_handlers=tuple(sorted(used)),
+        unused_handlers=tuple(sorted(_all_handlers(space) - used)),
+        faults=tuple(name for name in declared if name in occurred),
+        missing_faults=tuple(name for name in declared if name not in occurred),
+        called=any(client.call(0) is not None for client in space.clients),
+        completed=space.activity.has_reply,
+        merged_repeats=_merged_repeats(space, queried_types),
+    )
+
+
+def _all_handlers(space: Space) -> set[str]:
+    classes = {table.node_class for table in space.tables}
+    return {f"{cls.__name__}.{handler}" for cls in classes for handler in handlers_of(cls).values()}
+
+
+def _used_handlers(space: Space) -> set[str]:
+    used = set()
+    for action in space.activity.actions:
+        if action.handled is not None:
+            table = space.tables[action.position]
+            if handler := table.handler(action.handled):
+                used.add(f"{table.node_class.__name__}.{handler}")
+    return used
+
+
+def _faults_that_occurred(space: Space) -> set[str]:
+    occurred = {name for action in space.activity.actions for name in action.budgets}
+    if any(environment.partition >= 0 for environment in space.environments.environments):
+        occurred.add("partitions")
+    if not space.has_network_budgets and space.messages.envelopes:
+        occurred.update(NETWORK_FAULTS)  # The "set" network applies them to every message.
+    return occurred
+
+
+def _limiting_budgets(space: Space) -> dict[str, int]:
+    limiting = set(space.activity.exceeded)
+    # No move is built for a budget of zero. For a fault, zero only means that the model has no such fault.
+    expanded = [node.table.locals[local] for node in space.node_components for local in node.enabled]
+    if space.budgets.timers == 0 and any(local.timers for local in expanded):
+        limiting.add("timers")
+    if space.budgets.restarts == 0 and any(local.condition == "down" for local in expanded):
+        limiting.add("restarts")
+    # A partition can begin in any state, so a limit on partitions applies as soon as one has occurred.
+    if space.has_network_budgets and space.budgets.partitions and "partitions" in _faults_that_occurred(space):
+        limiting.add("partitions")
+    return {name: value for name, value in vars(space.budgets).items() if name in limiting}
+
+
+def _merged_repeats(space: Space, queried_types: Collection[str | None]) -> tuple[str, ...]:
+    queried = 0
+    for name in queried_types:
+        queried |= space.sent_mask(name)
+    envelopes = space.messages.envelopes
+    repeated = {envelopes[space.envelope_of_bit(bit)].type for bit in bits_of(space.activity.resent & queried)}
+    return tuple(sorted(repeated))
