@@ -11,17 +11,18 @@ from ds101.draw.text_format import counted
 from ds101.errors import HandlerTimeout, Mistake
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.determinism import RestartSearch
-from ds101.explorer.evidence import Evidence, evidence_of, record_only
+from ds101.explorer.evidence import Evidence, evidence_of
 from ds101.explorer.limits import Limits, state_limit_reason
 from ds101.explorer.liveness import Lasso, Liveness
 from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction, named_predicates
 from ds101.explorer.random_walk import Walk, run_random_walks
 from ds101.explorer.result import Exploration, ReplayedRun, Violation, Witness
-from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule
+from ds101.explorer.schedule import LOOP, PathStep, format_schedule
 from ds101.explorer.search import Failure, Predicates, Search
 from ds101.explorer.search_config import SearchConfig
 from ds101.explorer.space import State, StateFeatures
 from ds101.explorer.symmetry import Symmetry, group_of
+from ds101.explorer.symmetry_check import HandlerCheck
 from ds101.explorer.view import StateReader
 from ds101.model.source_location import user_frames
 from ds101.verdict import Verdict
@@ -207,22 +208,21 @@ class _SearchDriver:
         self.initial_states = self._initial_states()
         self.search = Search(self.space, self.predicates, list(self.initial_states), self.symmetry)
 
-    def _symmetry(self, members: Any) -> Symmetry:
+    def _symmetry(self, members: Any) -> Symmetry | None:
         group = group_of(members, self.space.nodes, self.config.classes)
-        if self.space.budgets.allows("partitions") and self.config.network != "set":
-            raise Mistake("symmetry= cannot be combined with partitions=. Remove one of them.")
-        symmetry = Symmetry(self.space, group)
         for client in self.space.clients:
             client.symmetric_nodes |= {self.space.nodes[position] for position in group}
+        if self.space.features.names:
+            return None
+        symmetry = Symmetry(self.space, group)
+        HandlerCheck(symmetry).install()
         return symmetry
 
     def _initial_states(self) -> dict[State, str]:
         """Return the initial states, each with the schedule that leads to it."""
         if self.schedule:
-            with self.space.without_budgets():
-                run = follow_schedule(self.space, self.schedule)
-            record_only(self.space, run)
-            return {run[-1][2]: self.schedule}
+            state, schedule = self.config.start_state(self.space, self.schedule)
+            return {state: schedule}
         runs = self.space.initial_runs()
         return {run[-1][2] if run else self.space.blank(): format_schedule(self.space, run) for run in runs}
 
@@ -305,28 +305,16 @@ class _SearchDriver:
         return kind, f"{self.space.names[broken.step.position]} {broken.why}"
 
     def _schedule(self, initial: State, path: Sequence[State], broken: Failure | None = None) -> str:
-        """Return the schedule that passes through these states, or through equivalent ones under symmetry."""
+        """Return the schedule that passes through these states."""
         run: list[PathStep] = []
-        state = next(
-            candidate
-            for candidate in self.initial_states
-            if self._representative(candidate) == self._representative(initial)
-        )
-        prefix = self.initial_states[state]
+        state, prefix = initial, self.initial_states[initial]
         for target in path:
             moves = self.space.moves(state, self.space.unpack(state))
-            step, after = next(
-                (step, after) for step, after in moves if self._representative(after) == self._representative(target)
-            )
-            run.append((state, step, after))
-            state = after
+            run.append((state, next(step for step, after in moves if after == target and not step.error), target))
+            state = target
         if broken is not None and broken.step is not None:
-            failing = (step for step, _ in self.space.moves(state, self.space.unpack(state)) if step.error)
-            run.append((state, next(failing), state))
+            run.append((state, broken.step, state))
         return " ".join(filter(None, (prefix, format_schedule(self.space, run))))
-
-    def _representative(self, state: State) -> State:
-        return self.search.canonical(state) if self.search.canonical is not None else state
 
     def _reached(self) -> dict[str, Witness]:
         witnesses = {}

@@ -7,13 +7,14 @@ are limited by budgets. A message is lost if it is sent across a partition, or i
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import combinations
+from itertools import chain, combinations
 from typing import Any, NamedTuple
 
 from ds101.errors import Mistake
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.components import WIDTH, Component
 from ds101.explorer.fault_state import Environment
+from ds101.explorer.message_table import bits_of
 from ds101.explorer.networks import Inbox, OrderedNetwork, Queues, UnorderedNetwork
 from ds101.explorer.space import Fields, Space, State, StateFeatures
 from ds101.explorer.steps import Move, Step
@@ -205,6 +206,12 @@ class DeliverOnceSpace(Space):
         near_side = tuple(self.nodes[position] for position in positions if not far_mask >> position & 1)
         return near_side, tuple(self.nodes[position] for position in positions if far_mask >> position & 1)
 
+    def moved_partition(self, partition: int, places: Sequence[int]) -> int:
+        far_masks = [0] * len(self.nodes)
+        for position, far_mask in enumerate(self.partitions[partition]):
+            far_masks[places[position]] = sum(1 << places[far] for far in bits_of(far_mask))
+        return self.partitions.index(tuple(far_masks))
+
     def is_cut(self, fields: Fields, receiver: int, sender: int) -> bool:
         return self._separates(self.environments.environments[fields[-1]].partition, receiver, sender)
 
@@ -248,6 +255,13 @@ class DeliverOnceSpace(Space):
     def in_flight(self, state: State, position: int) -> list[int]:
         inbox = self.unpack(state)[self._count + position]
         return [envelope for envelope, _ in self.inboxes[position].arrivals(inbox)]
+
+    def inbox_contents(self, position: int, inbox: int) -> tuple[int, ...]:
+        entries = self.inboxes[position].inboxes[inbox]
+        return tuple(chain(*entries)) if self.in_order else entries
+
+    def inbox_field(self, position: int, envelopes: tuple[int, ...]) -> State:
+        return self.inboxes[position].put(0, envelopes) << WIDTH * (self._count + position)
 
 
 def partitions_of(nodes: tuple[str, ...]) -> Iterator[tuple[int, ...]]:

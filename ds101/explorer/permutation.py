@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from functools import cache
 
 import msgspec
 
@@ -10,19 +10,18 @@ from ds101.canonical.form import renamed
 from ds101.explorer.clients import ClientLocal, ClientOperation
 from ds101.explorer.components import WIDTH
 from ds101.explorer.message_table import Envelope, bits_of
-from ds101.explorer.space import Space
+from ds101.explorer.space import Space, State
 from ds101.explorer.timer_order import PendingTimer
 from ds101.explorer.transitions import Event, Local
 from ds101.model.messages import decode_body, encode
 from ds101.world.effects import TimerKey, encode_json
 
-Part = tuple[int, int, int]  # One component's local state id, inbox id (0 if empty or unused), and message bits.
-
 
 class Permutation:
     """A permutation of node names, with caches for its effect on each part of a state.
 
-    The component at position i moves to position `places[i]`.
+    The component at position i moves to position `places[i]`. `part` renames a state in which some fields and bits
+    are zero, and caches the result. A state is the sum of such parts, and so is the renamed state.
     """
 
     def __init__(self, space: Space, places: tuple[int, ...]) -> None:
@@ -30,19 +29,24 @@ class Permutation:
         self.names = {space.names[i]: space.names[place] for i, place in enumerate(places) if place != i}
         self._locals: list[dict[int, int]] = [{} for _ in places]
         self._envelopes: dict[int, int] = {}
-        self._parts: dict[tuple[int, Part], int] = {}
+        self._bit = cache(self._renamed_bit)
+        self.part = cache(self._renamed_part)
 
-    def part(self, position: int, part: Part) -> int:
-        """Return the contribution of one component and its inbox to the permuted state."""
-        cached = self._parts.get((position, part))
-        if cached is None:
-            local, inbox, bits = part
-            shift = WIDTH * self.places[position]
-            cached = self.local(position, local) << shift
+    def _renamed_part(self, part: State) -> State:
+        space = self.space
+        fields = space.unpack(part)
+        permuted = sum(map(self._bit, bits_of(space.message_bits(part))))
+        for position, place in enumerate(self.places):
+            if fields[position]:
+                permuted += self.local(position, fields[position]) << WIDTH * place
+        for position, inbox in enumerate(space.inbox_ids(fields)):
             if inbox:
-                cached += self._inbox(position, inbox) << self.space.inbox_shift + shift
-            cached = self._parts[position, part] = cached + self._bits(bits)
-        return cached
+                envelopes = tuple(map(self.envelope, space.inbox_contents(position, inbox)))
+                permuted += space.inbox_field(self.places[position], envelopes)
+        environment = space.environments.environments[fields[-1]]
+        if environment.partition >= 0:
+            environment = environment._replace(partition=space.moved_partition(environment.partition, self.places))
+        return permuted + space.environments.delta(0, environment)
 
     def local(self, position: int, local: int) -> int:
         """Return the id of the renamed local state at its new position."""
@@ -113,17 +117,6 @@ class Permutation:
             return self.envelope(event)
         return self.timer(event) if isinstance(event, TimerKey) else event
 
-    def _bits(self, mask: int) -> int:
-        permuted = 0
-        for bit in bits_of(mask):
-            envelope = self.space.envelope_of_bit(bit)
-            permuted |= 1 << (bit + self.space.sent_bit(self.envelope(envelope)) - self.space.sent_bit(envelope))
-        return permuted
-
-    def _inbox(self, position: int, number: int) -> int:
-        inboxes: Any = getattr(self.space, "inboxes")  # noqa: B009  # Only `DeliverOnceSpace` has them.
-        envelopes: list[int] = []
-        for entry in inboxes[position].inboxes[number]:
-            envelopes += map(self.envelope, entry if isinstance(entry, tuple) else (entry,))
-        permuted: int = inboxes[self.places[position]].put(0, tuple(envelopes))
-        return permuted
+    def _renamed_bit(self, bit: int) -> int:
+        envelope = self.space.envelope_of_bit(bit)
+        return 1 << (bit + self.space.sent_bit(self.envelope(envelope)) - self.space.sent_bit(envelope))

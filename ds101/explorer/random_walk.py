@@ -13,7 +13,7 @@ from random import Random
 
 from ds101.explorer.limits import Limits
 from ds101.explorer.schedule import token
-from ds101.explorer.search import Failure, Predicates, violated_invariant
+from ds101.explorer.search import Failure, Predicates, is_pruned, violated_invariant
 from ds101.explorer.space import Space, State
 from ds101.explorer.steps import Step
 from ds101.shrink import shrink_sequence
@@ -57,6 +57,8 @@ def _walk(
     state = initial
     path: list[State] = []
     for _ in range(max_depth):
+        if is_pruned(predicates, state, space.unpack(state)):
+            return None
         chosen = _step(space, state, random, examined)
         if chosen is None:
             return None
@@ -66,12 +68,9 @@ def _walk(
             return Failure(state, None, step.error, step), initial, path
         state = after
         path.append(state)
-        fields = space.unpack(state)
-        broken = violated_invariant(predicates, state, fields)
+        broken = violated_invariant(predicates, state, space.unpack(state))
         if broken is not None:
             return broken, initial, path
-        if any(predicate.answer(state, fields).holds for predicate in predicates.prunes):
-            return None
     return None
 
 
@@ -99,6 +98,8 @@ def _follow(
     path: list[State] = []
     taken: list[NamedStep] = []
     for named in steps:
+        if is_pruned(predicates, state, space.unpack(state)):
+            return None  # Leaving out a step has led into a state that the search excludes.
         move = _find_move(space, state, named)
         if move is None:
             continue

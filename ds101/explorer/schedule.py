@@ -60,6 +60,11 @@ def format_schedule(space: Space, run: Sequence[PathStep]) -> str:
     return " ".join(filter(None, (token(space, before, step) for before, step, _ in run)))
 
 
+def has_crash(schedule: str) -> bool:
+    """Return whether a node may crash in a schedule, either between two steps or during one."""
+    return ".crash" in schedule or "@" in schedule
+
+
 def follow_schedule(space: Space, schedule: str) -> list[PathStep]:
     """Return the run that a schedule describes, in a space without budgets. Raise `Mistake` at an impossible step."""
     tokens = TYPE_NAME.sub(lambda name: current_type_name(name[0], space.types), schedule).split()

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from ds101.errors import Mistake
 from ds101.explorer.budgets import UNLIMITED, Budgets
 from ds101.explorer.deliver_once_space import DeliverOnceSpace
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
+from ds101.explorer.evidence import record_only
 from ds101.explorer.networks import check_network
 from ds101.explorer.result import Witness
-from ds101.explorer.schedule import PathStep, follow_schedule
-from ds101.explorer.space import Space, StateFeatures
+from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule, has_crash
+from ds101.explorer.space import Space, State, StateFeatures
 from ds101.explorer.trace_builder import trace_of
 from ds101.explorer.view import StateReader, View
 from ds101.model.node import Node
@@ -32,12 +35,37 @@ class SearchConfig:
         `schedule` leads to the state from which the search starts. If it contains a crash, the space must model
         crashes even if the budgets allow none.
         """
-        crashing = budgets.allows("crashes") or ".crash" in schedule or "@" in schedule
+        crashing = budgets.allows("crashes") or has_crash(schedule)
         if self.network == "set":
             return DuplicatingNetworkSpace(self.classes, self.clients, budgets, features, crashing)
         return DeliverOnceSpace(
             self.classes, self.clients, budgets, features, crashing, in_order=self.network == "fifo"
         )
+
+    def start_state(self, space: Space, schedule: str) -> tuple[State, str]:
+        """Return the state of an unused space that a schedule leads to, and the schedule's effective steps.
+
+        The steps are free, so the state has the full budgets. If the schedule is a counterexample, its loop marker and
+        its failing step are left out, because they do not change the state.
+
+        Raises:
+            Mistake: If a step is impossible, or if a node fails in the schedule and the search cannot repeat that.
+        """
+        # Both spaces must agree on whether nodes can be down, because that affects the layout of the message bits.
+        budgets = UNLIMITED if space.crashing else replace(UNLIMITED, crashes=0)
+        source = self.space(budgets, space.features._replace(idle=self.network != "set"))
+        followed = follow_schedule(source, schedule)
+        run = [(before, step, after) for before, step, after in followed if step != LOOP and not step.error]
+        state = space.adopt(source, run[-1][2] if run else source.blank())
+        record_only(space, run)
+
+        failing = next((step for _, step, _ in followed if step.error), None)
+        if failing and not any(step.error for step, _ in space.moves(state, space.unpack(state))):
+            raise Mistake(
+                f"start= is a run in which {space.names[failing.position]} {failing.error}\n"
+                "Fix the node, or start from a run in which no node fails."
+            )
+        return state, format_schedule(source, run)
 
     def build_witness(self, name: str, statement: str, schedule: str) -> Witness:
         """Replay a schedule and return a `Witness` with its trace and a complete view of its final state."""

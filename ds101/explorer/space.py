@@ -8,8 +8,7 @@ id.
 from __future__ import annotations
 
 import struct
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 import msgspec
@@ -17,11 +16,11 @@ import msgspec
 from ds101.canonical import ByNumber, Codec
 from ds101.errors import Mistake
 from ds101.explorer.activity import Activity
-from ds101.explorer.budgets import UNLIMITED, Budgets
+from ds101.explorer.budgets import Budgets
 from ds101.explorer.clients import Client
 from ds101.explorer.components import WIDTH, ClientComponent, Component, NodeComponent
 from ds101.explorer.determinism import DeterminismCheck
-from ds101.explorer.fault_state import Environments
+from ds101.explorer.fault_state import Environment, Environments
 from ds101.explorer.message_table import Envelope, MessageTable
 from ds101.explorer.steps import Move, Step
 from ds101.explorer.transitions import NEW, TransitionTable
@@ -41,10 +40,15 @@ class StateFeatures(NamedTuple):
     history: bool = False  # Record the clients' requests and replies.
     order: bool = False  # Record the order of dict keys.
     idle: bool = False  # Count a delivery that changes nothing as a step.
+    names: bool = False  # Distinguish states that differ only in the names of interchangeable nodes.
 
 
 class Space:
-    """The states and moves of a set of nodes and clients under some budgets. Subclasses add the network."""
+    """The states and moves of a set of nodes and clients under some budgets. Subclasses add the network.
+
+    The cached moves depend on the budgets, so a space keeps its budgets for life. A run under other budgets needs a
+    space of its own, from which `adopt` can copy a state.
+    """
 
     has_network_budgets = False  # Whether budgets limit drops, duplicates and partitions.
 
@@ -64,11 +68,13 @@ class Space:
         self.nodes, self.names = tuple(classes), (*classes, *clients)
         self.types = discover_types(*classes.values())
         self.messages = MessageTable({name: position for position, name in enumerate(self.names)})
-        self.crashing = crashing
-        determinism = self.determinism = DeterminismCheck(dict(classes), order_matters or self.crashing)
+        self.in_order = order_matters  # Whether each connection delivers its messages in order.
+        self.crashing = crashing  # Whether a node can be down, which is also possible in an adopted state.
+        can_crash = budgets.allows("crashes")
+        determinism = self.determinism = DeterminismCheck(dict(classes), order_matters or can_crash)
         self.codec = Codec(features.order, ByNumber(sentinels_in(*classes.values())), determinism.perturbs_sets)
         self.tables = [
-            TransitionTable(name, dict(classes), self.types, self.messages, self.codec, determinism, self.crashing)
+            TransitionTable(name, dict(classes), self.types, self.messages, self.codec, determinism, can_crash)
             for name in classes
         ]
         self.clients = [Client(name, steps, classes, self.types, features.history) for name, steps in clients.items()]
@@ -119,10 +125,22 @@ class Space:
         """Return the ids of the messages that can arrive next at a node or client."""
         raise NotImplementedError
 
+    def inbox_contents(self, position: int, inbox: int) -> tuple[int, ...]:
+        """Return the ids of the messages in an inbox, if the network has inboxes."""
+        raise NotImplementedError
+
+    def inbox_field(self, position: int, envelopes: tuple[int, ...]) -> State:
+        """Return the part of a state that represents an inbox with these messages, if the network has inboxes."""
+        raise NotImplementedError
+
     # Partitions, for the networks that support them
 
     def sides(self, partition: int) -> tuple[tuple[str, ...], tuple[str, ...]]:
         """Return the nodes on each side of a partition."""
+        raise NotImplementedError
+
+    def moved_partition(self, partition: int, places: Sequence[int]) -> int:
+        """Return the partition that results from moving the node at each position i to `places[i]`."""
         raise NotImplementedError
 
     def is_cut(self, fields: Fields, receiver: int, sender: int) -> bool:
@@ -139,17 +157,22 @@ class Space:
         """Return the fields of a state."""
         return self._row.unpack((state & self._low_mask).to_bytes(self._row.size, "little"))
 
-    def parts(self, state: State) -> list[tuple[int, int, int]]:
-        """Return each component's part of a state: its local state id, its inbox id (or 0), and its message bits."""
-        fields, first = self.unpack(state), self.inbox_shift // WIDTH
-        return [
-            (fields[component.position], fields[first + component.position] if first else 0, state & component.bits)
-            for component in self.components
-        ]
+    def inbox_ids(self, fields: Fields) -> Fields:
+        """Return the id of each component's inbox, or an empty tuple if the network has no inboxes."""
+        return fields[len(self.names) : -1]
 
-    def environment_part(self, state: State) -> State:
-        """Return the part of a state that belongs to no component, which is the environment field."""
-        return self.unpack(state)[-1] << self.environments.shift
+    def message_bits(self, state: State) -> State:
+        """Return a state without its fields."""
+        return state & ~self._low_mask
+
+    def field_mask(self, index: int) -> int:
+        """Return the mask of one field."""
+        return ((1 << WIDTH) - 1) << WIDTH * index
+
+    def component_mask(self, position: int) -> int:
+        """Return the mask of a component's part of a state: its local state, its inbox and its message bits."""
+        inbox = self.field_mask(position) << self.inbox_shift
+        return self.field_mask(position) | inbox | self.components[position].bits
 
     def blank(self) -> State:
         """Return the state before any node has started."""
@@ -186,20 +209,38 @@ class Space:
             self._sent_masks[type_name] = len(envelopes), mask
         return mask
 
+    def adopt(self, source: Space, state: State) -> State:
+        """Copy a state from a space that has other budgets, and give it the full budgets of this space.
+
+        This space must be unused, so that each message can keep its id and its bits.
+        """
+        for kind in source.types.values():
+            self.types.add(kind)
+        for number, envelope in enumerate(source.messages.envelopes):
+            self.messages.number_of(envelope)
+            self.mask_of((number,))
+        self.activity.resent = source.activity.resent
+
+        fields = source.unpack(state)
+        adopted = self.message_bits(state)
+        for position in range(len(self.names)):
+            adopted += self._adopt_local(source, position, fields[position]) << WIDTH * position
+        for position, inbox in enumerate(source.inbox_ids(fields)):
+            adopted += self.inbox_field(position, source.inbox_contents(position, inbox))
+        partition = source.environments.environments[fields[-1]].partition
+        return adopted + self.environments.delta(0, Environment(self.budgets.full(), partition))
+
+    def _adopt_local(self, source: Space, position: int, local: int) -> int:
+        if position >= len(self.nodes):
+            index = position - len(self.nodes)
+            return self.clients[index].id_of(source.clients[index].locals[local])
+        # Each codec has its own numbers for classes and functions, so the values must be encoded again.
+        original = source.tables[position].locals[local]
+        attributes = self.codec.encode(source.codec.decode(original.attributes))
+        storage = tuple((key, self.codec.encode(source.codec.decode(tree))) for key, tree in original.storage)
+        return self.tables[position].id_of(original._replace(attributes=attributes, storage=storage))
+
     # Budgets
-
-    @contextmanager
-    def without_budgets(self) -> Iterator[None]:
-        """Make every step free inside this context, for replaying a schedule."""
-        budgets, self.budgets = self.budgets, UNLIMITED
-        self._forget_enabled()
-        yield
-        self.budgets = budgets
-        self._forget_enabled()
-
-    def _forget_enabled(self) -> None:
-        for component in self.components:
-            component.enabled.clear()
 
     def note_failure(self, environment: int, move: Any) -> None:
         """Record a failing step, if the budgets allow it."""

@@ -1,22 +1,28 @@
 """Symmetry reduction, which searches only one of the states that differ in the names of interchangeable nodes.
 
-Each state is replaced by the smallest state that renaming can produce, so exactly one state per orbit is searched. This
-is an exact form of the reduction in Ip and Dill, "Better Verification Through Symmetry" (1996). It is sound only if the
-protocol treats the nodes identically, so we check that for every handler run and every predicate evaluation.
+The states that renaming can produce from one state are its orbit. Each state is replaced by a representative of its
+orbit, so exactly one state per orbit is searched. This is an exact form of the reduction in Ip and Dill, "Better
+Verification Through Symmetry" (1996). It is sound only if the protocol and the predicates treat the nodes identically,
+which `symmetry_check.py` verifies.
+
+Every permutation is a sequence of swaps of neighboring members, so only these few swaps need tables.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, combinations, permutations, product
+from functools import lru_cache
+from itertools import pairwise
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.explorer.permutation import Part, Permutation
+from ds101.explorer.permutation import Permutation
 from ds101.explorer.space import Space, State
-from ds101.explorer.transitions import Event, LocalTransition, TransitionTable
 
 MAX_GROUP_SIZE = 7  # Seven nodes already have 5,040 permutations.
+MAX_CACHED_PLANS = 50_000
+
+Parts = list[State]  # A state as the sum of its components' parts and its environment.
 
 
 class Symmetry:
@@ -24,93 +30,90 @@ class Symmetry:
 
     def __init__(self, space: Space, group: Sequence[int]) -> None:
         self.space, self.group = space, tuple(group)
-        self._permutations: dict[tuple[int, ...], Permutation] = {}
-        self._signature_ids: dict[int, int] = {}  # An id for each distinct part of a member, ignoring names.
-        self._signatures: dict[tuple[int, Part], int] = {}
-        self._orbit: tuple[State, list[tuple[State, Iterable[str]]]] = (-1, [])
-        self._checked: set[tuple[int, int, Event]] = set()
-        for table in (space.tables[position] for position in self.group):
-            table.check_outcomes = self.check
+        self.swaps = [self._swap(first, second) for first, second in pairwise(self.group)]
+        self._envelopes = space.messages.envelopes
+        self._masks: list[int] = []  # The mask of each part of a state, beginning with the members' parts.
+        self._members_mask = 0
+        self._known_envelopes = -1  # The number of messages that the masks cover.
+        self._signatures: dict[State, int] = {}
+        self._plan = lru_cache(MAX_CACHED_PLANS)(self._make_plan)
 
-    def permutation(self, order: Sequence[int]) -> Permutation:
-        """Return the permutation that moves the members, in this order, to the group's positions."""
+    def _swap(self, first: int, second: int) -> Permutation:
         places = list(range(len(self.space.names)))
-        for target, member in zip(self.group, order, strict=True):
-            places[member] = target
-        key = tuple(places)
-        if key not in self._permutations:
-            self._permutations[key] = Permutation(self.space, key)
-        return self._permutations[key]
-
-    def swaps(self) -> Iterator[Permutation]:
-        """Yield every swap of two members. Together, the swaps generate all permutations."""
-        for first, second in combinations(self.group, 2):
-            yield self.permutation([{first: second, second: first}.get(member, member) for member in self.group])
-
-    def rotations(self) -> Iterator[Permutation]:
-        """Yield every rotation of the group except the identity."""
-        for offset in range(1, len(self.group)):
-            yield self.permutation(self.group[offset:] + self.group[:offset])
+        places[first], places[second] = second, first
+        return Permutation(self.space, tuple(places))
 
     def canonical(self, state: State) -> State:
-        """Return the representative of the state's orbit."""
-        parts = self.space.parts(state)
-        signatures = [self._signature(member, parts[member]) for member in self.group]
-        ties = [
-            [member for member, own in zip(self.group, signatures, strict=True) if own == signature]
-            for signature in sorted(set(signatures))
-        ]
-        orders = (tuple(chain(*order)) for order in product(*map(permutations, ties)))
-        return self.space.environment_part(state) + min(self._sum(self.permutation(order), parts) for order in orders)
+        """Return the representative of a state's orbit.
 
-    def _sum(self, permutation: Permutation, parts: Sequence[Part]) -> State:
-        return sum(permutation.part(position, part) for position, part in enumerate(parts))
+        That is the smallest state in which the members are sorted by their signatures. Sorting leaves only the members
+        with equal signatures to permute, and usually there are none.
+        """
+        if self._known_envelopes != len(self._envelopes):
+            self._update_masks()
+        sorting, ties = self._plan(state & self._members_mask)
+        if not sorting and not ties:
+            return state
+        parts = [state & mask for mask in self._masks]
+        for swap in sorting:
+            parts = [*map(swap.part, parts)]
+        return min(closure(parts, ties)) if ties else sum(parts)
 
-    def orbit(self, state: State) -> list[tuple[State, Iterable[str]]]:
-        """Return the swaps and rotations of a state, each with the names that it changes."""
-        if self._orbit[0] != state:
-            parts, environment = self.space.parts(state), self.space.environment_part(state)
-            renamings = (*self.swaps(), *self.rotations())
-            self._orbit = state, [(environment + self._sum(renaming, parts), renaming.names) for renaming in renamings]
-        return self._orbit[1]
+    def parts(self, state: State) -> Parts:
+        """Split a state into parts that recur in many states, so that their renamed forms are worth caching."""
+        if self._known_envelopes != len(self._envelopes):
+            self._update_masks()
+        return [state & mask for mask in self._masks]
 
-    def _signature(self, member: int, part: Part) -> int:
+    def orbit(self, state: State) -> Iterator[tuple[State, Iterable[str]]]:
+        """Yield the states of the orbit that are one swap away, each with the names that were swapped."""
+        for swap in self.swaps:
+            yield sum(map(swap.part, self.parts(state))), swap.names
+
+    def _update_masks(self) -> None:
+        space = self.space
+        # A message gets its id before a move registers its bits, and the masks must not miss any.
+        space.mask_of(tuple(range(max(0, self._known_envelopes), len(self._envelopes))))
+        self._known_envelopes = len(self._envelopes)
+        members = [space.component_mask(position) for position in self.group]
+        others = [space.component_mask(position) for position in range(len(space.names)) if position not in self.group]
+        environment = space.field_mask(0) << space.environments.shift
+        self._masks = [*members, *others, environment]
+        self._members_mask = sum(members)
+
+    def _make_plan(self, members: State) -> tuple[tuple[Permutation, ...], tuple[Permutation, ...]]:
+        """Return the swaps that sort the members by signature, and the swaps of the neighbors that are then tied."""
+        signatures = [self._signature(members & mask) for mask in self._masks[: len(self.group)]]
+        sorting = []
+        for index in range(len(self.swaps)):  # This is insertion sort.
+            while index >= 0 and signatures[index] > signatures[index + 1]:
+                signatures[index], signatures[index + 1] = signatures[index + 1], signatures[index]
+                sorting.append(self.swaps[index])
+                index -= 1
+        ties = [swap for index, swap in enumerate(self.swaps) if signatures[index] == signatures[index + 1]]
+        return tuple(sorting), tuple(ties)
+
+    def _signature(self, part: State) -> int:
         """Return an id for a member's part that does not depend on node names."""
-        signature = self._signatures.get((member, part))
-        if signature is None:
-            others = [other for other in self.group if other != member]
-            smallest = min(self.permutation((member, *order)).part(member, part) for order in permutations(others))
-            signature = self._signatures[member, part] = self._signature_ids.setdefault(
-                smallest, len(self._signature_ids)
-            )
-        return signature
+        if part not in self._signatures:
+            self._signatures.update(dict.fromkeys(closure([part], self.swaps), len(self._signatures)))
+        return self._signatures[part]
 
-    # Soundness check
 
-    def check(self, table: TransitionTable, local: int, event: Event, outcomes: Sequence[LocalTransition]) -> None:
-        """Raise `Mistake` if a handler treats the members of the group differently."""
-        key = (table.position, local, event)
-        if key in self._checked:
-            return
-        self._checked.add(key)
-        for swap in self.swaps():
-            other = self.space.tables[swap.places[table.position]]
-            actual = other.outcomes_of(swap.local(table.position, local), swap.event(event))
-            expected = sorted(
-                (swap.local(table.position, outcome.after), *self._fingerprint(outcome, swap)) for outcome in outcomes
-            )
-            if expected != sorted((outcome.after, *self._fingerprint(outcome, None)) for outcome in actual):
-                first, second = sorted(swap.names)
-                raise Mistake(
-                    f"{table.node_class.__name__}.{table.handler(event)} treats {first} and {second} differently, "
-                    "so they are not interchangeable. It may compare node names, or it may crash between two sends, "
-                    "whose order then matters. Leave these nodes out of symmetry=."
-                )
-
-    def _fingerprint(self, outcome: LocalTransition, swap: Permutation | None) -> tuple[Any, ...]:
-        sends = outcome.sends if swap is None else tuple(map(swap.envelope, outcome.sends))
-        point = -1 if outcome.point is None else outcome.point
-        return tuple(sorted(sends)), point, bool(outcome.error)
+def closure(parts: Parts, swaps: Sequence[Permutation], mask: int = -1) -> list[State]:
+    """Return a state and those that sequences of these swaps produce. States that agree on `mask` appear only once."""
+    state = sum(parts)
+    states = {state & mask: state}
+    pending: list[tuple[Parts, Permutation | None]] = [(parts, None)]
+    for before, last_swap in pending:
+        for swap in swaps:
+            if swap is not last_swap:  # Repeating a swap only undoes it.
+                after = [*map(swap.part, before)]
+                state = sum(after)
+                if state & mask not in states:
+                    states[state & mask] = state
+                    pending.append((after, swap))
+    return list(states.values())
 
 
 def group_of(symmetry: Any, nodes: Sequence[str], classes: Any) -> list[int]:
