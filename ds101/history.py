@@ -14,6 +14,7 @@ from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Se
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from ds101.errors import Mistake
 from ds101.units import Seconds
 
 Outcome = Literal["open", "ok", "fail", "info"]
@@ -100,9 +101,15 @@ class History(Sequence[Operation]):
 
     def _select(self, role: str, name: str) -> History:
         selected = [operation for operation in self.operations if getattr(operation, role) == name]
-        if not selected and self._check_name is not None:
-            self._check_name(role, name)
+        if not selected:
+            (self._check_name or self._check_loosely)(role, name)
         return History(selected, self._check_name)
+
+    def _check_loosely(self, role: str, name: object) -> None:
+        """Reject what is certainly wrong. Without its run, a history does not know the names that made no calls."""
+        known = sorted({str(getattr(operation, role)) for operation in self.operations})
+        if not isinstance(name, str | int) or str(name).strip().casefold() in map(str.casefold, known):
+            raise Mistake(f"There is no {role} {name!r}. Known names: {', '.join(known) or 'none'}. Pass one of them.")
 
     @property
     def clients(self) -> dict[str, History]:
@@ -164,7 +171,12 @@ def crowd(count: int, steps: Sequence[Call] | Callable[[int], Steps]) -> Workloa
     Returns:
         A workload for `World.run`.
 
+    Raises:
+        Mistake: If `count` is not a non-negative integer.
+
     >>> list(crowd(2, [Call("n1", "Ping()")]))
     ['client1', 'client2']
     """
+    if not (hasattr(count, "__index__") and count >= 0):
+        raise Mistake(f"count={count!r} is not valid. Give the number of clients, as in crowd(10, steps).")
     return {f"client{number}": steps(number) if callable(steps) else steps for number in range(1, count + 1)}

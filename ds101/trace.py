@@ -27,7 +27,9 @@ import msgspec
 
 from ds101.errors import Mistake
 from ds101.event import KINDS, OUTCOMES, Event, base_name, by_number, in_causal_order, listed, own_lane
-from ds101.model.known_names import PARTICIPANT, KnownNames, type_name, unknown_name
+from ds101.model.arguments import check_options, check_seconds
+from ds101.model.attribute_names import unused_names_allowed
+from ds101.model.known_names import PARTICIPANT, KnownNames, attribute_list, type_name, unknown_name
 from ds101.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -120,7 +122,8 @@ class Trace(Sequence[Event]):
             A new trace.
 
         Raises:
-            Mistake: If a node, client, type or kind does not exist. A valid name without events is accepted.
+            Mistake: If a node, client, type or kind does not exist. A valid name without events is accepted,
+                except for a base class of which only subclasses occur.
         """
         known = self._all_names
         nodes, kinds = _as_list(nodes), _as_list(kinds)
@@ -128,6 +131,10 @@ class Trace(Sequence[Event]):
         if not known.complete and not known.nodes:  # Loose events say nothing about the types of their protocol.
             valid_types += tuple(kind for kind in types or () if isinstance(kind, str))
         names = None if types is None else {type_name(kind, valid_types) for kind in types}
+        if not self.cut and not unused_names_allowed():
+            for kind in types or ():
+                known.check_exact_type(kind)
+        _check_window(after, before)
         for node in nodes or ():
             known.check(PARTICIPANT, node)
         for kind in kinds or ():
@@ -164,8 +171,24 @@ class Trace(Sequence[Event]):
         """The names in `known` together with those in the events. Filtered traces inherit them."""
         addresses = {address for event in self.events for address in (event.node, event.src, event.dst)}
         others = {"", *self.nodes, *map(base_name, addresses)} - {*self.known.nodes}
-        types = {*self.known.types, *(event.type for event in self.events)} - {""}
-        return replace(self.known, clients=tuple(sorted(others.union(self.known.clients))), types=tuple(sorted(types)))
+        occurred = {*self.known.occurred, *(event.type for event in self.events)} - {""}
+        changed = {name for event in self.events if event.kind == "change" for name in event.body}
+        return replace(
+            self.known,
+            clients=tuple(sorted(others.union(self.known.clients))),
+            types=tuple(sorted(occurred.union(self.known.types))),
+            occurred=tuple(sorted(occurred)),
+            attributes=tuple(sorted(changed.union(self.known.attributes))),
+        )
+
+    def _checked_fields(self, fields: Sequence[str] | None) -> tuple[str, ...] | None:
+        """Validate the attributes that an animation is asked to show."""
+        if fields is None:
+            return None
+        names = attribute_list("fields", fields)
+        if not self.cut:  # The discarded events may have changed any attribute.
+            self._all_names.check_attributes(names)
+        return names
 
     def happened_before(self, a: Event, b: Event) -> Verdict:
         """Check whether one event happened before another, in the sense of Lamport 1978.
@@ -178,6 +201,9 @@ class Trace(Sequence[Event]):
             `HOLDS` if `a` happened before `b`, `BROKEN` if it did not, or `INCONCLUSIVE` if the answer depends on
             events that are not in this trace.
         """
+        for event in (a, b):
+            if not hasattr(event, "id"):
+                raise Mistake(f"{event!r} is not an event. Pass two events of the trace, such as trace[0].")
         if a.id == b.id:
             return Verdict.BROKEN
         if a.id not in self._positions or b.id not in self._positions:
@@ -275,9 +301,11 @@ class Trace(Sequence[Event]):
         if animated:
             from ds101.live.animated_svg import animated_svg
 
-            return animated_svg(self, **options)
+            check_options(options, animated_svg)
+            return animated_svg(self, fields=self._checked_fields(options.get("fields")), slow=options.get("slow"))
         from ds101.draw import spacetime
 
+        check_options(options, spacetime)
         return spacetime(self, **options)
 
     def text(self, **options: Any) -> str:
@@ -291,6 +319,7 @@ class Trace(Sequence[Event]):
         """
         from ds101.draw import as_text
 
+        check_options(options, as_text)
         return as_text(self, **options)
 
     def html(self, **options: Any) -> str:
@@ -302,8 +331,9 @@ class Trace(Sequence[Event]):
         Returns:
             An HTML fragment.
         """
-        from ds101.draw import as_html
+        from ds101.draw import as_html, spacetime
 
+        check_options(options, spacetime)
         return as_html(self, **options)
 
     def show(self, **options: Any) -> Picture:
@@ -337,9 +367,13 @@ class Trace(Sequence[Event]):
 
         Returns:
             A player, which appears when it is the last expression of a cell, or anywhere else that HTML is shown.
+
+        Raises:
+            Mistake: If one of the `fields` is misspelled, or if the trace records none of them.
         """
         from ds101.live import Player
 
+        fields = self._checked_fields(fields)
         part = self if after is None and before is None else self.filter(after=after, before=before)
         return Player(part, fields, slow, from_end=not self.timed)  # Untimed traces come from the model checker.
 
@@ -360,7 +394,15 @@ def trace_so_far(events: list[Event], nodes: Sequence[str], cut: int) -> Trace:
 
 def _as_list(names: Any) -> Any:
     """Return a collection of names as a list, treating a single name as a list of one."""
-    return None if names is None else [names] if isinstance(names, str | type) else list(names)
+    if names is None:
+        return None
+    return list(names) if isinstance(names, Iterable) and not isinstance(names, str | type) else [names]
+
+
+def _check_window(after: float | None, before: float | None) -> None:
+    for name, time in (("after", after), ("before", before)):
+        if time is not None:
+            check_seconds(name, time)
 
 
 class _Saved(msgspec.Struct):

@@ -34,7 +34,7 @@ from ds101.processes.launcher import MAX_PROCESSES
 from ds101.processes.open_files import reserve_open_files
 from ds101.world import World
 from ds101.world.name_validation import classes_by_name
-from ds101.world.state_changes import watched_names
+from ds101.world.state_changes import shown_names, watched_names
 
 if TYPE_CHECKING:
     from ds101.live import Live
@@ -83,7 +83,7 @@ class Cluster(World):
         controller = next(iter(classes.values())).__ds101_controller__ or ClusterController
         self._engine: ClusterController = controller(classes, seed, first_port, trace_limit)
         self._factory = partial(Cluster, classes, seed=seed, watch=watch)
-        self._engine.watched = watched_names(watch, classes.values())
+        self._watched = self._engine.watched = watched_names(watch, classes.values())
         self._finalizer = weakref.finalize(self, ClusterController.close_nowait, self._engine)
         try:
             self._engine.start()
@@ -109,6 +109,7 @@ class Cluster(World):
         from ds101.cluster.live_source import ClusterSource
         from ds101.live.live import Live
 
+        fields = shown_names(fields, self._watched, self._node_classes.values())
         return Live(ClusterSource(self, self._engine, self._factory), fields, slow)
 
     @property

@@ -17,6 +17,7 @@ from typing import Literal
 
 from ds101.draw.picture import Picture
 from ds101.draw.timeline import Bar, timeline
+from ds101.errors import Mistake
 from ds101.history import History, Operation
 
 
@@ -41,7 +42,16 @@ def requests(
 
     Returns:
         The timeline.
+
+    Raises:
+        Mistake: If `by` is not valid, or if `wrong` is not a collection of operations.
     """
+    if not all(hasattr(operation, str(by)) for operation in history):
+        raise Mistake(f"by={by!r} is not valid. Use 'client' or 'node'.")
+    if not isinstance(wrong, Collection) or any(isinstance(item, str) for item in wrong):
+        raise Mistake(
+            f"wrong={wrong!r} is not valid. Use a list of the history's operations, such as history.of('ada')."
+        )
 
     def look(operation: Operation) -> str:
         if operation in wrong or operation.outcome == "fail":

@@ -24,8 +24,10 @@ from ds101.labs.report import Report
 from ds101.labs.report_display import display_reports
 from ds101.labs.saved_counterexamples import SavedCounterexamples
 from ds101.labs.specification import Effort, Lab, Parts, Property, find_lab
+from ds101.model.known_names import unknown_name
 from ds101.processes.progress import redirect_progress
 
+STAGE_KINDS = ("orders", "simulation", "processes")
 _recorded: ContextVar[dict[str, list[Task]] | None] = ContextVar("recorded", default=None)  # The calls, by lab.
 
 
@@ -68,6 +70,7 @@ def judge(
     Raises:
         Mistake: If the lab, a part or the property does not exist, or if `seeds` is less than 1.
     """
+    _check_stage_kinds(worlds)
     with redirect_progress(lambda _: None):
         *_, last = reports(lab, *solution, only=only, effort=Effort(seed, size, replay, worlds, seeds))
     return last[0]
@@ -174,7 +177,24 @@ def reports(
     asked = select(specification, parts, only, effort)
     if effort.replay and (missing := [name for name in asked[0].needs if name not in parts]):
         raise Mistake(f"This replay line also needs {', '.join(missing)}. Pass {', '.join(asked[0].needs)} to check.")
+    if not effort.replay:
+        _check_selection(specification, parts, only, asked)
     yield from Checker(specification, parts, asked, effort, saved, parallel=parallel).reports()
+
+
+def _check_stage_kinds(kinds: Collection[str] | None) -> None:
+    if kinds:
+        for kind in [kinds] if isinstance(kinds, str) else kinds:
+            if kind not in STAGE_KINDS:
+                raise unknown_name("kind of stage", kind, STAGE_KINDS)
+
+
+def _check_selection(lab: Lab, parts: Parts, only: str, asked: tuple[Property, ...]) -> None:
+    """Raise `Mistake` if `only` selects nothing that can be checked with these parts."""
+    if only and not any(parts.keys() >= set(prop.needs) for prop in asked):
+        needed = {name for prop in select(lab, lab.parts, only, Effort()) for name in prop.needs}
+        if missing := [name for name in lab.parts if name in needed and name not in parts]:
+            raise Mistake(f"only={only!r} also needs {', '.join(missing)}. Pass {', '.join(missing)} too.")
 
 
 def with_replay_line(
@@ -215,4 +235,4 @@ def select(lab: Lab, parts: Collection[str], only: str, effort: Effort) -> tuple
     if only and only not in lab.parts:
         return (lab.property(only),)
     checkable = (prop for prop in lab.properties if set(prop.needs) <= set(parts))
-    return tuple(prop for prop in checkable if only in ("", lab.last_part_of(prop)))
+    return tuple(prop for prop in checkable if not only or only == lab.last_part_of(prop))

@@ -22,6 +22,7 @@ import importlib
 import inspect
 import pkgutil
 import sys
+import warnings
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
@@ -157,6 +158,11 @@ class _Options(dict[str, Any]):
         return super().get(FORMER_OPTIONS.get(name, name), default)
 
 
+def _as_names(names: Any) -> Any:
+    """Treat a single name as a tuple of one, because `("Server")` without its comma is a string."""
+    return (names,) if isinstance(names, str | type) and names else names
+
+
 @dataclass(frozen=True)
 class Property:
     """A statement that is true of every correct solution, and the function that checks it.
@@ -185,6 +191,7 @@ class Property:
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "display_name", self.display_name or self.title)
+        object.__setattr__(self, "needs", _as_names(self.needs))
         object.__setattr__(self, "data", _Options(self.data))
 
     def __repr__(self) -> str:
@@ -258,6 +265,17 @@ class Lab:
     checks: tuple[Property, ...] = field(default=(), compare=False, repr=False)
     graded: bool = field(default=True, compare=False, repr=False)
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "parts", _as_names(self.parts))
+        object.__setattr__(self, "builds_on", {part: _as_names(earlier) for part, earlier in self.builds_on.items()})
+        for part, earlier in self.builds_on.items():
+            for name in (part, *earlier):
+                if name not in self.parts:  # Only a hint depends on `builds_on`, so the lab can still be graded.
+                    warnings.warn(self._no_such_part("builds_on", name), stacklevel=3)
+
+    def _no_such_part(self, option: str, name: object) -> str:
+        return f"{self.name}: {option} names {name!r}, which is not a part. The parts are {join_names(self.parts)}."
+
     @property
     def properties(self) -> tuple[Property, ...]:
         """The lab's properties, ordered by task and then as in `checks`."""
@@ -265,6 +283,9 @@ class Lab:
         return tuple(sorted(by_title.values(), key=self._task_of))
 
     def _task_of(self, prop: Property) -> int:
+        for part in prop.needs:
+            if part not in self.parts:
+                raise Mistake(self._no_such_part(f"the property {prop.display_name!r}", part))
         return max((self.parts.index(part) for part in prop.needs), default=0)
 
     def last_part_of(self, one: Property) -> str:
@@ -380,7 +401,7 @@ def find_lab(name: str) -> Lab:
     Raises:
         Mistake: If no lab with automatic checks has this name.
     """
-    short = name.split("-")[0].split("_")[0]
+    short = str(name).split("-")[0].split("_")[0]
     is_imported = short[3:].isdigit() and f"ds101.labs.{short}" in sys.modules
     if not is_imported:  # Listing the labs reads many folders, and grading looks up its lab dozens of times.
         modules = pkgutil.iter_modules(importlib.import_module("ds101.labs").__path__)

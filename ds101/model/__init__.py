@@ -14,6 +14,7 @@
 - unions.py            the encoding of union types
 - records.py           the fields of dataclasses and named tuples
 - known_names.py       checks for node, client and type names in queries and fault rules
+- arguments.py         checks for times, functions and options
 - attribute_names.py   the attributes that a node's code can set
 - annotations.py       access to annotations that may refer to undefined names
 - type_discovery.py    finds the message types and sentinels that a node's code uses

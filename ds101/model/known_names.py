@@ -23,6 +23,7 @@ from ds101.former_names import current_type_name
 from ds101.model.messages import Message, Timer, with_subclasses
 
 NODE, CLIENT, PARTICIPANT = "node", "client", "node or client"
+MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
 _deferred: ContextVar[set[tuple[str, str]] | None] = ContextVar("deferred", default=None)
 
 
@@ -36,27 +37,64 @@ def unknown_name(category: str, name: object, known: Iterable[str]) -> Mistake:
 class KnownNames:
     """The names that are valid in a run, whether or not they have appeared in it yet.
 
-    If `complete` is false, other nodes and clients may exist too, so their names are not checked.
+    If `complete` is false, other nodes and clients may exist too, so their names are not checked. `occurred` holds
+    the types that have events in the whole run, and `attributes` the node attributes that the run records.
     """
 
     nodes: tuple[str, ...] = ()
     clients: tuple[str, ...] = ()
     types: tuple[str, ...] = ()
     complete: bool = True
+    occurred: tuple[str, ...] = ()
+    attributes: tuple[str, ...] = ()
 
     def check(self, role: str, name: str) -> None:
         """Raise `Mistake` unless the name has this role: `NODE`, `CLIENT` or `PARTICIPANT`."""
         known = (*(self.nodes if role != CLIENT else ()), *(self.clients if role != NODE else ()))
         if self.complete and name not in known:
             deferred = _deferred.get()
-            if deferred is None:
+            if deferred is None or not isinstance(name, str):
                 raise unknown_name(role, name, known)
             deferred.add((role, name))
 
     def check_spelling(self, name: str) -> None:
         """Check a name only if it resembles a known one. Any other name may be a client that was never needed."""
-        if _deferred.get() is not None or get_close_matches(name, (*self.nodes, *self.clients), cutoff=0.6):
+        if names_are_deferred() or get_close_matches(name, (*self.nodes, *self.clients), cutoff=0.6):
             self.check(PARTICIPANT, name)
+
+    def check_exact_type(self, kind: object) -> None:
+        """Raise `Mistake` for a class of which only subclasses have occurred, because they do not match it."""
+        if not isinstance(kind, type) or kind.__name__ in self.occurred or names_are_deferred():
+            return
+        if subclasses := [cls.__name__ for cls in with_subclasses(kind) if cls.__name__ in self.occurred]:
+            raise Mistake(
+                f"{kind.__name__} matches nothing in this run, because subclasses do not match their base class. "
+                f"Use {listed(dict.fromkeys(subclasses))} instead."
+            )
+
+    def check_attributes(self, names: Collection[str]) -> None:
+        """Raise `Mistake` for misspelled names, or if none is recorded. The others may just not have been assigned."""
+        missing = [name for name in names if name not in self.attributes]
+        for name in missing if self.complete else ():
+            similar = get_close_matches(name.casefold(), self.attributes, cutoff=MIN_SIMILARITY)
+            if len(missing) == len(names) or set(similar) - set(names):
+                raise Mistake(
+                    f"The trace records no attribute {name!r}. Known names: {listed(self.attributes) or 'none'}. "
+                    "Check the spelling, and run the nodes with watch=True."
+                )
+
+
+def attribute_list(option: str, value: Any) -> tuple[str, ...]:
+    """Return the attribute names in an option such as `fields`, raising `Mistake` unless it is a list of strings."""
+    names = tuple(value) if isinstance(value, Iterable) and not isinstance(value, str) else None
+    if names is None or not all(isinstance(name, str) for name in names):
+        raise Mistake(f"{option}={value!r} is not valid. Use a tuple of attribute names, such as ('role', 'term').")
+    return names
+
+
+def names_are_deferred() -> bool:
+    """Return whether the caller is inside `deferring_unknown_names`, where one run cannot show that a name is wrong."""
+    return _deferred.get() is not None
 
 
 @contextmanager

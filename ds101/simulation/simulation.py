@@ -29,13 +29,14 @@ from math import inf
 from typing import TYPE_CHECKING, Any
 
 from ds101.errors import Mistake
+from ds101.model.arguments import check_function, check_seconds
 from ds101.model.node import Node
 from ds101.simulation.engine import SimulatedEngine
 from ds101.units import Seconds
 from ds101.world import World
 from ds101.world.effects import interval
 from ds101.world.name_validation import classes_by_name
-from ds101.world.state_changes import watched_names
+from ds101.world.state_changes import shown_names, watched_names
 
 if TYPE_CHECKING:
     from ds101.live import Live
@@ -87,7 +88,7 @@ class Simulation(World):
         self._recreate: partial[Any] = partial(Simulation, classes, seed=seed, latency=latency, watch=watch)
         self._simulated = SimulatedEngine(classes, seed, interval(latency), trace_limit)
         self._engine = self._simulated
-        self._simulated.network.watched = watched_names(watch, classes.values())
+        self._watched = self._simulated.network.watched = watched_names(watch, classes.values())
         self._simulated.max_events = inf if most_events is None else most_events
         if most_events is not None:
             self._simulated.queue.max_zero_delay_actions = most_events
@@ -113,6 +114,7 @@ class Simulation(World):
         from ds101.live.live import Live
         from ds101.simulation.live_source import SimulationSource
 
+        fields = shown_names(fields, self._watched, self._node_classes.values())
         return Live(SimulationSource(self, self._simulated, self._recreate), fields, slow)
 
     def later(self, seconds: Seconds, action: Callable[[], object]) -> None:
@@ -123,6 +125,8 @@ class Simulation(World):
             action: A function without arguments.
         """
         self._engine.check()
+        check_seconds("seconds", seconds)
+        check_function("action", action)
         self._simulated.schedule(seconds, partial(action))  # The wrapper tells two uses of one function apart.
 
     def step(self, count: int = 1, *, until: Seconds = 0.0) -> None:
@@ -134,7 +138,10 @@ class Simulation(World):
             count: The number of steps. Fewer are run if the simulation runs out of messages and timers.
             until: A time to which the clock then advances, unless the next step is due earlier.
         """
-        self._engine.check()
+        self._check_before_running()
+        if not (hasattr(count, "__float__") and count >= 0):
+            raise Mistake(f"count={count!r} is not valid. Give the number of steps to run.")
+        check_seconds("until", until)
         self._simulated.step(count, until)
         self._engine.check()
 
@@ -149,7 +156,10 @@ class Simulation(World):
             Mistake: If no such message is in flight.
         """
         self._engine.check()
-        if not self._simulated.intercept(message, delay):
+        if delay is not None:
+            check_seconds("delay", delay, may_be_negative=False)
+        if not (isinstance(message, str) and self._simulated.intercept(message, delay)):
             raise Mistake(
-                f"Message {message!r} is not in flight. It may have arrived or been lost already; check the trace."
+                f"Message {message!r} is not in flight. It may have arrived or been lost already; check the trace, "
+                "and pass the id of its send event."
             )

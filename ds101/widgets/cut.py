@@ -32,6 +32,7 @@ from ds101.widgets.live import NO_KERNEL_NOTICE, as_widget, listen, mime_bundle,
 from ds101.widgets.networks import networks, replies
 from ds101.widgets.replicas import Replicas, Reply
 from ds101.world import ActiveFault, World
+from ds101.world.name_validation import check_known
 
 Requests = Mapping[str, Callable[[World], object]]
 Row = tuple[str, str, tuple[str, ...]]  # The partition, the request, and the reply from each world.
@@ -61,7 +62,8 @@ def cut(
         The widget, which displays itself when it is the last expression of a cell.
 
     Raises:
-        Mistake: If there are no worlds, if their nodes differ, or if no node has the attribute `show`.
+        Mistake: If there are no worlds, if their nodes differ, if a client's node does not exist, or if no node has the
+            attribute `show`.
     """
     widget = Cut(worlds, asks, clients or {}, show)
     earlier = {_cuts.get(world) for world in worlds.values()}
@@ -77,13 +79,17 @@ class Cut:
     def __init__(
         self, worlds: Mapping[str, World], asks: Requests, clients: Mapping[str, str], show: str | None = None
     ) -> None:
-        nodes = {world.nodes for world in worlds.values()}
+        nodes = {world.nodes for world in worlds.values()} if isinstance(worlds, Mapping) else set()
         if len(nodes) != 1:
             raise Mistake(
                 "cut() needs at least one world, and all worlds must have the same nodes: "
                 "cut({'a': world, 'b': other_world}, ...)."
             )
         (self.nodes,) = nodes
+        if not isinstance(clients, Mapping):
+            raise Mistake(f"clients={clients!r} is not valid. Give each client's node, as in {{'ada': 'n1'}}.")
+        for node in clients.values():
+            check_known(node, self.nodes)
         self.worlds, self.asks, self.clients = dict(worlds), dict(asks), dict(clients)
         self.right: frozenset[str] = frozenset()  # The nodes that have been moved to the other side.
         self.rows: list[Row] = []
@@ -138,7 +144,7 @@ class Cut:
         Raises:
             Mistake: If no request has this label.
         """
-        if what not in self.asks:
+        if what not in list(self.asks):  # Unlike a dict, a list can be searched for any value.
             raise Mistake(f"There is no request {what!r}. Choose from: {'; '.join(self.asks)}.")
         results = {name: store.request(self.asks[what]) for name, store in self._stores.items()}
         self._replies.append(results)

@@ -23,6 +23,8 @@ class Replicas:
     """Follows one attribute of a world's nodes, or none. The value that a node took on last is the current one."""
 
     def __init__(self, world: World, attribute: str | None) -> None:
+        if not isinstance(attribute, str | None):
+            raise Mistake(f"cut() cannot show {attribute!r}. Give the name of one attribute, such as show='value'.")
         self.world, self.attribute = world, attribute
         self.values = self._read()
         self._current = set(self.values.values())  # Until one of them changes, no value is older than another.

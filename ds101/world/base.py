@@ -2,21 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import Any, Self
 
 from ds101.errors import Mistake, Timeout
 from ds101.event import listed
 from ds101.history import History, Workload
-from ds101.model.known_names import KnownNames, type_name
+from ds101.model.arguments import check_function, check_seconds
+from ds101.model.attribute_names import unused_names_allowed
+from ds101.model.known_names import NODE, KnownNames, names_are_deferred, type_name
 from ds101.model.messages import Message, Timer
+from ds101.model.node import Node
 from ds101.trace import Trace
 from ds101.units import Seconds
 from ds101.world.client import CALL_TIMEOUT, Client, PendingCall
 from ds101.world.engine import Engine
-from ds101.world.faults import ANY, ANY_NODE, CrashPoint, Drop, Fault, Held, Link, Partition, is_number, participants
-from ds101.world.name_validation import check_dropped_types, check_known, check_participants, event_name
+from ds101.world.faults import ANY, ANY_NODE, CrashPoint, Drop, Fault, Held, Link, Partition, is_number
+from ds101.world.name_validation import (
+    check_dropped_types,
+    check_fault,
+    check_known,
+    check_not_a_misspelled_node,
+    check_participants,
+    check_receives,
+    check_used,
+    event_name,
+    unknown_participants,
+)
+from ds101.world.state_changes import Names
 from ds101.world.workload import run_workload
 
 
@@ -31,6 +45,7 @@ class World:
     """
 
     _engine: Engine
+    _watched: Names = ()
     _unnamed = 1  # The number of automatically named clients. The first, c1, is the default client.
 
     @cached_property
@@ -38,19 +53,54 @@ class World:
         return {"c1"}
 
     @cached_property
-    def _named_in_faults(self) -> set[str]:
-        return set()
+    def _new_faults(self) -> list[Fault]:
+        """The faults with unknown names that were injected since the nodes last ran."""
+        return []
+
+    @cached_property
+    def _earlier_faults(self) -> list[Fault]:
+        return []
 
     @cached_property
     def _unchecked_drops(self) -> list[Drop]:
         return []
+
+    @cached_property
+    def _types_in_faults(self) -> list[type]:
+        return []
+
+    @property
+    def _node_classes(self) -> dict[str, type[Node]]:
+        return {node: self._engine.node_class(node) for node in self.nodes}
 
     @property
     def _has_external_nodes(self) -> bool:
         return self._engine.node_class(self.nodes[0]).__ds101_controller__ is not None
 
     def _known_names(self) -> KnownNames:
-        return KnownNames(self.nodes, tuple(sorted(self._clients)), tuple(self._engine.types))
+        clients, types = tuple(sorted(self._clients)), tuple(self._engine.types)
+        return KnownNames(self.nodes, clients, types, attributes=self._watched or ())
+
+    def _check_before_running(self) -> None:
+        """Report a misspelled node in a fault before the nodes run without it. A client may be created until then."""
+        self._engine.check()
+        while self._new_faults:
+            fault = self._new_faults.pop(0)  # A fault that is reported here is not reported again.
+            if not names_are_deferred():
+                for name in unknown_participants(fault, (*self.nodes, *self._clients)):
+                    check_not_a_misspelled_node(name, self.nodes)
+            self._earlier_faults.append(fault)
+
+    def _check_finished_faults(self) -> None:
+        """Report the faults that matched nothing. Only a finished run shows which clients and types it had."""
+        known = (*self.nodes, *self._clients)
+        for fault in (*self._earlier_faults, *self._new_faults):
+            for name in unknown_participants(fault, known):
+                self._known_names().check_spelling(name)
+        if self._unchecked_drops:
+            check_dropped_types(self._unchecked_drops, self.trace)
+        if bases := [event for event in self._types_in_faults if event.__subclasses__()]:
+            self.trace.filter(types=bases)  # This rejects a class of which only subclasses occurred.
 
     # Inspecting
 
@@ -118,7 +168,7 @@ class World:
             NodeError: If the handler raised an exception.
             Mistake: If the node has no handler for the request.
         """
-        return Client(self._engine, "c1").call(node, request, timeout, retries)
+        return Client(self._engine, "c1", self._check_before_running).call(node, request, timeout, retries)
 
     def send(self, node: str, message: Message) -> None:
         """Send a message from the default client, c1, without waiting for a reply.
@@ -165,7 +215,7 @@ class World:
         if not isinstance(name, str) or name in self.nodes or not name.isidentifier():
             raise Mistake(f"{name!r} is not a valid client name. Use an identifier that is not the name of a node.")
         self._clients.add(name)
-        return Client(self._engine, name)
+        return Client(self._engine, name, self._check_before_running)
 
     def run(self, workload: Workload, timeout: Seconds = CALL_TIMEOUT) -> History:
         """Run several clients concurrently until each has finished its calls.
@@ -182,8 +232,11 @@ class World:
             Mistake: If a client's name is invalid or a step is not a `Call`.
         """
         self._engine.check()
+        if not isinstance(workload, Mapping) or None in workload:
+            raise Mistake("A workload maps each client's name to its calls, as in {'ada': [Call('n1', Get('x'))]}.")
         for name in workload:
             self.client(name)  # This validates and registers the name.
+        self._check_before_running()
         return History(run_workload(self._engine, workload, timeout), self._known_names().check)
 
     # Injecting faults
@@ -209,7 +262,7 @@ class World:
             effects: With `during`, the number of storage assignments and sends that complete before the crash.
 
         Raises:
-            Mistake: If the node has already crashed, or if the crash point is invalid.
+            Mistake: If the node has already crashed, or if the crash point is invalid or can never be reached.
         """
         if self._condition(node) == "crashed":
             raise Mistake(f"{node} has already crashed. Use restart({node!r}) first.")
@@ -217,10 +270,26 @@ class World:
         given: list[Any] = [when for when, event in points.items() if event is not None]
         if len(given) > 1:
             raise Mistake(f"crash({node!r}) takes either {given[0]}= or {given[1]}=, but not both.")
+        if not given and effects != 1:
+            raise Mistake(f"effects={effects!r} needs during=, which names the handler in which the node crashes.")
         if not given:
             self._engine.kill(node)
         for when in given:
-            self.hold(CrashPoint(node, event_name(points[when]), when, effects))
+            event: Any = points[when]
+            point = CrashPoint(node, event_name(event), when, effects)
+            # The other crash points also trigger when the node sends the message.
+            self._check_can_occur(event, node if when == "during" or issubclass(event, Timer) else ANY)
+            self.hold(point)
+
+    def _check_can_occur(self, event: type, receiver: str) -> None:
+        """Raise `Mistake` if a fault waits for a type that no node uses, or that a receiving node does not handle."""
+        if self._has_external_nodes or unused_names_allowed():
+            return
+        event = self._engine.types.get(event.__name__, event)  # Faults match by name, even if a cell was rerun.
+        check_used(event, self._engine.types, self._node_classes.values())
+        if receiver in self.nodes:
+            check_receives(receiver, self._engine.node_class(receiver), event)
+        self._types_in_faults.append(event)
 
     def restart(self, node: str) -> None:
         """Restart a crashed node with its storage intact, and wait until its `start` method has run.
@@ -302,7 +371,7 @@ class World:
         known = Link.__struct_fields__[2:]
         for unknown in sorted(set(effects) - set(known)):
             raise Mistake(f"link() has no option {unknown!r}. The options are {', '.join(known)}.")
-        check_participants([name for name in (a, b) if name != ANY], self.nodes)
+        check_participants([name for name in (a, b) if name not in (ANY, ANY_NODE)], self.nodes)
         return self.hold(Link(a, b, **effects))
 
     def hold_back(self, a: str, b: str, *, one_way: bool = False) -> ActiveFault:
@@ -316,7 +385,7 @@ class World:
         Returns:
             The active fault. It lasts until its `end()` or the end of its `with` block.
         """
-        check_participants([name for name in (a, b) if name != ANY], self.nodes)
+        check_participants([name for name in (a, b) if name not in (ANY, ANY_NODE)], self.nodes)
         return self.hold(Held(a, b, one_way))
 
     def drop(self, message: type | str, src: str, dst: str, times: int = 1) -> ActiveFault:
@@ -335,15 +404,19 @@ class World:
             The active fault, which can be ended early with `end()`.
 
         Raises:
-            Mistake: If `src` is `"*"`, `message` is not a message class, or `times` is not a positive integer.
+            Mistake: If `src` is `"*"`, `message` is not a message class that can arrive at `dst`, or `times` is not a
+                positive integer.
         """
         if src == ANY:
             raise Mistake("drop() needs a specific sender. Replace '*' with the name of a node or client.")
         if isinstance(message, type) and issubclass(message, Timer):
             raise Mistake(f"{message.__name__} is a timer, and only messages can be dropped. Pass a message class.")
-        check_participants([src, *([dst] if dst != ANY else [])], self.nodes)
+        check_participants([name for name in (src, dst) if name not in (ANY, ANY_NODE)], self.nodes)
         name = message if isinstance(message, str) and self._has_external_nodes else event_name(message)
-        return self.hold(Drop(name, src, dst, times))
+        fault = Drop(name, src, dst, times)
+        if isinstance(message, type):
+            self._check_can_occur(message, dst)
+        return self.hold(fault)
 
     def skew(self, node: str, offset: Seconds = 0.0, rate: float = 1.0) -> None:
         """Skew a node's clock.
@@ -366,8 +439,9 @@ class World:
     def hold(self, fault: Fault) -> ActiveFault:
         """Inject a fault that is given as a value.
 
-        A fault may name a client that is only created later. If that client is never created, and its name resembles
-        that of a node or another client, leaving the world's `with` block raises `Mistake`.
+        A fault may name a client that is only created later. If the name is almost that of a node, the client must
+        exist before the next method that waits. If it is never created, and its name resembles that of a node or
+        another client, leaving the world's `with` block raises `Mistake`.
 
         Args:
             fault: One of the faults in `ds101.world.faults`.
@@ -376,9 +450,12 @@ class World:
             The active fault. It lasts until its `end()` or the end of its `with` block.
 
         Raises:
-            Mistake: If the fault names an unknown message or timer type.
+            Mistake: If the fault names an unknown message or timer type, or a node that does not exist.
         """
         self._engine.check()
+        check_fault(fault)
+        if isinstance(fault, CrashPoint):
+            self._known_names().check(NODE, fault.node)
         if isinstance(fault, Drop) and self._has_external_nodes:
             self._unchecked_drops.append(fault)  # A program declares no types, so only the finished run shows them.
         elif isinstance(fault, Drop):
@@ -386,8 +463,10 @@ class World:
             type_name(fault.type, messages, timers=False)
         elif isinstance(fault, CrashPoint) and fault.type not in (ANY, "start") and not self._has_external_nodes:
             type_name(fault.type, self._engine.types)
-        self._named_in_faults.update(participants(fault))
-        return ActiveFault(self._engine, self._engine.add_fault(fault), fault)
+        active = ActiveFault(self._engine, self._engine.add_fault(fault), fault)
+        if unknown_participants(fault, (*self.nodes, *self._clients)):
+            self._new_faults.append(fault)
+        return active
 
     def _condition(self, node: str) -> str:
         self._engine.check()
@@ -402,8 +481,8 @@ class World:
         Args:
             seconds: The duration, which is virtual time in a simulation and wall-clock time in a cluster.
         """
-        self._engine.check()
-        self._engine.run_until(None, seconds)
+        self._check_before_running()
+        self._engine.run_until(None, _checked_limit("seconds", seconds))
         self._engine.check()
 
     def wait_until(self, condition: Callable[[], object], timeout: Seconds = 5.0) -> None:
@@ -416,8 +495,9 @@ class World:
         Raises:
             Timeout: If the condition does not become true in time.
         """
-        self._engine.check()
-        met = self._engine.run_until(condition, timeout)
+        self._check_before_running()
+        check_function("condition", condition)
+        met = self._engine.run_until(condition, _checked_limit("timeout", timeout))
         self._engine.check()
         if not met:
             raise Timeout(
@@ -432,6 +512,8 @@ class World:
             action: A function without arguments.
         """
         self._engine.check()
+        check_seconds("seconds", seconds)
+        check_function("action", action)
         self._engine.later(seconds, action)
 
     # Closing
@@ -451,11 +533,7 @@ class World:
             self.close()
         if kind is None:
             self._engine.raise_pending_errors()  # A node may have failed between the check and the shutdown.
-            for name in sorted(self._named_in_faults - {ANY, ANY_NODE, *self.nodes, *self._clients}):
-                if not name.startswith("raw-"):  # A plain socket connects without `client()`.
-                    self._known_names().check_spelling(name)
-            if self._unchecked_drops:
-                check_dropped_types(self._unchecked_drops, self.trace)
+            self._check_finished_faults()
 
     def __repr__(self) -> str:
         name = type(self).__name__
@@ -468,6 +546,13 @@ class World:
             "A running cluster or simulation can't be sent to another process or used by its nodes. "
             "Send the nodes messages instead."
         )
+
+
+def _checked_limit(name: str, seconds: Seconds | None) -> Seconds | None:
+    """Validate the length of a wait, which has no limit if it is None."""
+    if seconds is not None:
+        check_seconds(name, seconds)
+    return seconds
 
 
 class ActiveFault:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
+from numbers import Integral
 from typing import Any
 
 from ds101.errors import Mistake, NodeError, Timeout, Unreachable
 from ds101.history import Operation
+from ds101.model.arguments import check_seconds
 from ds101.model.messages import Message
 from ds101.units import Seconds
 from ds101.world.engine import Engine
@@ -29,8 +31,9 @@ class Client:
     The calls of a client named `ada` come from the addresses `ada.1`, `ada.2` and so on, and appear in `World.history`.
     """
 
-    def __init__(self, engine: Engine, name: str) -> None:
+    def __init__(self, engine: Engine, name: str, check: Callable[[], None] | None = None) -> None:
         self._engine, self.name = engine, name
+        self._check_before_running = check or engine.check
 
     def call(self, node: str, request: Message, timeout: Seconds = CALL_TIMEOUT, retries: int = 0) -> Any:
         """Send a request to a node and wait for the reply.
@@ -50,7 +53,9 @@ class Client:
             NodeError: If the handler raised an exception.
             Mistake: If the node does not exist or has no handler for the request.
         """
+        self._check_before_running()
         self._validate(node, request)
+        _check_waiting(timeout, retries)
         pending = PendingCall(self._engine, self.name, node, request)
         try:
             pending.invoke()
@@ -194,6 +199,7 @@ class PendingCall:
             Timeout: If no reply arrived, in which case the request may or may not have taken effect.
             NodeError: If the handler raised an exception.
         """
+        _check_waiting(timeout, retries)
         try:
             for retries_left in range(retries, -1, -1):
                 if self._engine.settled(self, timeout):
@@ -242,6 +248,13 @@ class PendingCall:
 
     def __repr__(self) -> str:
         return f"<pending {self.operation!r}>"
+
+
+def _check_waiting(timeout: Seconds | None, retries: Any) -> None:
+    if timeout is not None:
+        check_seconds("timeout", timeout)
+    if not isinstance(retries, (int, Integral)) or retries < 0:
+        raise Mistake(f"retries={retries!r} is not valid. Give the number of times to resend the request, at least 0.")
 
 
 def _trace_detail(error: Exception | None) -> str:

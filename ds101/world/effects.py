@@ -73,7 +73,7 @@ class Printed(msgspec.Struct, frozen=True, tag=True, tag_field="is", gc=False):
 Effect = OutgoingMessage | Saved | TimerRequest | Logged | Printed
 
 
-def outgoing(receivers: Sequence[str], message: object, nodes: Collection[str]) -> list[OutgoingMessage]:
+def outgoing(receivers: Sequence[Any], message: object, nodes: Collection[str]) -> list[OutgoingMessage]:
     """Encode a message for each receiver. Anything that the node changes afterward does not affect what is sent.
 
     Raises:
@@ -87,9 +87,11 @@ def outgoing(receivers: Sequence[str], message: object, nodes: Collection[str]) 
             "Define `class Name(Message): ...` and send an instance of it."
         )
     for to in receivers:
-        if to not in nodes and not is_client(to):
+        if not isinstance(to, str) or (to not in nodes and not is_client(to)):
+            several = " To reach several nodes, call send() in a loop." if isinstance(to, list | tuple | set) else ""
             raise Mistake(
                 f"send({to!r}, ...) has an unknown receiver. Use a node ({listed(nodes)}) or the sender of a message."
+                + several
             )
     try:
         body = encode_json(body_of(message))

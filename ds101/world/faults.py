@@ -85,6 +85,11 @@ class StaleLink(Link, frozen=True):
 
     stale: float = 1.0
 
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        if not is_number(self.stale) or self.stale < 0:
+            raise Mistake(f"stale={self.stale!r} is not a probability. Use a number from 0 to 1.")
+
 
 class Partition(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
     """A network partition, which blocks messages between different sides.
@@ -167,6 +172,8 @@ class CrashPoint(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
     effects: int = 1
 
     def __post_init__(self) -> None:
+        if self.when not in ("before", "after", "during"):
+            raise Mistake(f"when={self.when!r} is not valid. Use 'before', 'after' or 'during'.")
         if type(self.effects) is not int or self.effects < 1:
             raise Mistake(
                 f"effects={self.effects!r} is not valid. Give the number of storage assignments and sends, at least 1."

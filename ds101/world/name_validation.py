@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Mapping
 from difflib import get_close_matches
 from typing import Any
 
 from ds101.errors import LaunchError, Mistake, Timeout, Unreachable
 from ds101.event import listed
+from ds101.model.attribute_names import unused_names_allowed
+from ds101.model.known_names import MIN_SIMILARITY
 from ds101.model.messages import Message, Timer
-from ds101.model.node import Node, handler_for
+from ds101.model.node import Node, handler_for, handlers_of
 from ds101.trace import Trace
 from ds101.world.effects import no_handler
-from ds101.world.faults import Drop
+from ds101.world.faults import ANY, ANY_NODE, Drop, Fault, participants
 
 MAX_EXPLORED_NODES = 60  # The model checker's state space grows with every node.
-MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
+MIN_NODE_SIMILARITY = 0.85  # This is high enough to allow a client called reader next to a node called leader.
 
 
 def classes_by_name(
@@ -69,14 +72,69 @@ def check_participants(names: Iterable[str], nodes: Collection[str]) -> tuple[st
     """Return node and client names as a tuple, raising `Mistake` for any that looks like a misspelled node name."""
     if isinstance(names, str):
         raise Mistake(f"Each side must be a list of names, but {names!r} is a single name. Write [{names!r}].")
+    if not isinstance(names, Iterable):
+        raise Mistake(f"Each side must be a list of names, such as ['n1', 'n2'], but one is {names!r}.")
     names = tuple(names)
     folded = {node.casefold() for node in nodes}
     for name in names:
         looks_like_a_node = isinstance(name, str) and name[:1] == "n" and name[1:].isdigit()
         misspelled = isinstance(name, str) and name.strip().casefold() in folded  # "N1" is unlikely to be a client.
-        if not isinstance(name, str) or "." in name or ((looks_like_a_node or misspelled) and name not in nodes):
+        if not _may_be_a_name(name) or ((looks_like_a_node or misspelled) and name not in nodes):
             raise Mistake(f"There is no node {name!r}. Use one of {listed(nodes)}, or the name of a client.")
     return names
+
+
+def _may_be_a_name(name: object) -> bool:
+    """Return whether a node or a client could ever have this name."""
+    if not isinstance(name, str) or "." in name:
+        return False
+    # A lab must keep its scores, even if one of its faults has no effect.
+    return name.replace("-", "_").isidentifier() or unused_names_allowed()
+
+
+def check_fault(fault: Any) -> None:
+    """Raise `Mistake` unless this is a fault whose participants and type are given by name."""
+    if not isinstance(fault, Fault):
+        raise Mistake(f"{fault!r} is not a fault. Use a method such as crash(), partition() or link() instead.")
+    for name in (*participants(fault), getattr(fault, "type", "")):
+        if not isinstance(name, str):
+            raise Mistake(f"{type(fault).__name__} takes each node, client and type as a string, but got {name!r}.")
+
+
+def unknown_participants(fault: Fault, known: Collection[str]) -> list[str]:
+    """Return the names in a fault that match no node or client. A plain socket connects as raw-1, raw-2 and so on."""
+    matched = {ANY, ANY_NODE, *known}
+    return [name for name in participants(fault) if name not in matched and not name.startswith("raw-")]
+
+
+def check_not_a_misspelled_node(name: str, nodes: Collection[str]) -> None:
+    """Raise `Mistake` if a name in a fault, which belongs to no client so far, is almost that of a node."""
+    folded = {node.casefold(): node for node in nodes}
+    shortened = re.sub(r"^node_?(?=\d)", "n", name.casefold())  # "node2" is a likely guess at the default name "n2".
+    candidate = shortened if shortened in folded else name.casefold()
+    for similar in get_close_matches(candidate, folded, n=1, cutoff=MIN_NODE_SIMILARITY):
+        raise Mistake(
+            f"A fault names {name!r}, but there is no such node or client. Did you mean {folded[similar]!r}? "
+            f"If it is a client, create it first with client({name!r})."
+        )
+
+
+def check_used(event: type, types: Mapping[str, type], classes: Iterable[type[Node]]) -> None:
+    """Raise `Mistake` for a message or timer class that no node can send or handle."""
+    if event.__name__ not in types and not any(handler_for(cls, event) for cls in classes):
+        raise Mistake(
+            f"No node sends or handles {event.__name__}, so the fault would never occur. "
+            f"Use one of {listed(types) or 'the types that the nodes handle'}."
+        )
+
+
+def check_receives(node: str, node_class: type[Node], event: type) -> None:
+    """Raise `Mistake` if a fault waits for a node to receive a message or timer for which it has no handler."""
+    if handler_for(node_class, event) is None:
+        raise Mistake(
+            f"{node} has no handler for {event.__name__}, so the fault would never occur. "
+            f"It handles {listed(sorted(handlers_of(node_class))) or 'nothing'}."
+        )
 
 
 def event_name(event: Any) -> str:

@@ -11,11 +11,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ds101.errors import Mistake
 from ds101.model.attribute_names import AttributeNames
+from ds101.model.known_names import attribute_list
 from ds101.model.node import Node
 from ds101.model.stable_text import stable_repr
 from ds101.world.large_values import MAX_PARTS, BeforeAndAfter, Snapshot, abbreviated, is_large
@@ -33,15 +34,32 @@ def watched_names(watch: bool | Sequence[str], classes: Iterable[type[Node]] | N
     """
     if isinstance(watch, bool):
         return None if watch else ()
-    if isinstance(watch, str) or not all(isinstance(name, str) for name in watch):
+    try:
+        names = attribute_list("watch", watch)
+    except Mistake:
         raise Mistake(
             f"watch={watch!r} is not valid. Use True or a tuple of attribute names, such as ('role', 'term')."
-        )
+        ) from None
     if classes is not None:
         attributes = AttributeNames(classes)
-        for name in watch:
+        for name in names:
             attributes.check(name)
-    return tuple(watch)
+    return names
+
+
+def shown_names(fields: Sequence[str] | None, watched: Names, classes: Collection[type[Node]]) -> Names:
+    """Validate the `fields` argument of a live view.
+
+    Raises:
+        Mistake: If no node has one of the attributes, or if none of them is watched.
+    """
+    if fields is None:
+        return None
+    names = attribute_list("fields", fields)
+    watched_names(names, classes)
+    if names and watched is not None and set(names).isdisjoint(watched):
+        raise Mistake(f"The view can show only attributes that are watched. Create the world with watch={names!r}.")
+    return names
 
 
 class Watcher:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from typing import Any
 
 from ds101.errors import Mistake, Timeout, Unreachable
 from ds101.history import Call, Operation, Workload
+from ds101.model.arguments import check_seconds
 from ds101.units import Seconds
 from ds101.world.client import Client, PendingCall
 from ds101.world.engine import Engine
@@ -34,7 +35,9 @@ class _ClientRun:
 
     def __init__(self, engine: Engine, name: str, steps: Any, timeout: Seconds) -> None:
         self._engine, self._client, self._timeout = engine, Client(engine, name), timeout
-        self._steps = steps if isinstance(steps, Generator) else iter(steps)
+        if not isinstance(steps, Iterable):
+            raise Mistake(f"The steps of {name} must be a list or a generator of Call objects, but they are {steps!r}.")
+        self._steps: Any = steps if isinstance(steps, Generator) else iter(steps)
         self._started = self.finished = False
         self._pending: PendingCall | None = None
 
@@ -49,12 +52,14 @@ class _ClientRun:
         self._started = True
         if not isinstance(call, Call):
             raise Mistake(f"Each step of a workload must be a Call, such as Call('n1', Get('x')), but one is {call!r}.")
-        self._engine.later(call.after, lambda: self._begin(call))
+        timeout = self._timeout if call.timeout is None else call.timeout
+        check_seconds("timeout", timeout, may_be_negative=False)
+        check_seconds("after", call.after)
+        self._engine.later(call.after, lambda: self._begin(call, timeout))
 
-    def _begin(self, call: Call) -> None:
+    def _begin(self, call: Call, timeout: Seconds) -> None:
         pending = self._pending = self._client.start(call.node, call.request)
         pending.when_done(lambda: self._engine.soon(lambda: self._end(pending)))
-        timeout = self._timeout if call.timeout is None else call.timeout
         self._engine.later(timeout, lambda: self._expire(pending))
 
     def _expire(self, pending: PendingCall) -> None:
