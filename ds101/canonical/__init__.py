@@ -17,6 +17,7 @@ Aliasing is preserved, so a list that is referenced from two places is still one
 - snapshot.py   a variant of that form for copies that must behave exactly like the original
 - decoding.py   builds a fresh value from a canonical form
 - set_order.py  builds a set that iterates in an unusual order
+- set_history.py  sets whose order depends on their history, and copies of them in a chosen order
 - binary.py     canonical values as bytes that mean the same in every process
 - form.py       the tags, and renaming nodes within a canonical value
 """

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ds101.canonical.form import ATOMS, READ_ONLY, CanonicalValue
+from ds101.canonical.set_history import Reordering
 from ds101.canonical.set_order import perturbed_set
 from ds101.model.state import copy_error
 
@@ -14,8 +15,15 @@ from ds101.model.state import copy_error
 class Decoder:
     """A decoder for one canonical value. It remembers the mutable objects that it builds, to restore aliasing."""
 
-    def __init__(self, find: Callable[[Any], Any], reverses_dicts: bool, perturbs_sets: bool) -> None:
+    def __init__(
+        self,
+        find: Callable[[Any], Any],
+        reverses_dicts: bool,
+        perturbs_sets: bool,
+        reordering: Reordering | None = None,
+    ) -> None:
         self.find, self.reverses_dicts, self.perturbs_sets = find, reverses_dicts, perturbs_sets
+        self.reordering = reordering
         self.seen: list[Any] = []
 
     def decode(self, form: CanonicalValue) -> Any:
@@ -42,12 +50,13 @@ class Decoder:
             self.seen.append(container)  # Register it first, because its contents may refer to it.
             (container.extend if tag == "l" else container.update)(self._contents(tag, parts))
         elif tag == "z":
-            container = frozenset(self._contents(tag, parts))
+            contents = self._contents(tag, parts)
+            container = contents if self.reordering else frozenset(contents)
         elif tag == "s":
             index, container = len(self.seen), set()
             self.seen.append(container)
             contents = self._contents(tag, parts)
-            if self.perturbs_sets:
+            if self.perturbs_sets or self.reordering:
                 container = self.seen[index] = contents  # Copying this set could undo its perturbation.
             else:
                 container.update(contents)
@@ -60,7 +69,11 @@ class Decoder:
         if tag in "dD":
             return self._items(parts)
         elements = parts if ATOMS.issuperset(map(type, parts)) else list(map(self.decode, parts))
-        return perturbed_set(elements) if self.perturbs_sets and tag not in "lL" else elements
+        if tag in "lL":
+            return elements
+        if self.reordering:
+            return self.reordering.build(elements, frozenset if tag == "z" else set)
+        return perturbed_set(elements) if self.perturbs_sets else elements
 
     def _items(self, parts: list[CanonicalValue], ordered: bool = False) -> Iterable[tuple[Any, Any]]:
         items = [

@@ -17,6 +17,7 @@ from typing import Any, Protocol
 
 from ds101.canonical.decoding import Decoder
 from ds101.canonical.form import ATOMS, TAGS, CanonicalValue, in_order
+from ds101.canonical.set_history import ReorderedSet, Reordering, SetHistory
 from ds101.errors import Mistake
 from ds101.model.state import is_self_contained
 
@@ -74,6 +75,9 @@ class Codec:
         keeps_order: If true, dicts with the same items in a different order have different forms.
         references: How to refer to classes, functions and sentinels. The default is `ByNumber`.
         perturbs_sets: Whether a perturbed copy has its sets in another order, and not only its dicts.
+
+    Attributes:
+        set_history: What the codec has seen of sets whose order depends on their history, if it perturbs sets.
     """
 
     def __init__(
@@ -81,6 +85,7 @@ class Codec:
     ) -> None:
         self.keeps_order, self._perturbs_sets = keeps_order, perturbs_sets
         self._references = references or ByNumber()
+        self.set_history = SetHistory()
 
     def encode(self, value: Any) -> CanonicalValue:
         """Convert a value to its canonical form.
@@ -94,27 +99,32 @@ class Codec:
         Raises:
             Mistake: If the value cannot be copied.
         """
-        return value if type(value) in ATOMS else Encoder(self._references, self.keeps_order).encode(value)
+        if type(value) in ATOMS:
+            return value
+        set_history = self.set_history if self._perturbs_sets else None
+        return Encoder(self._references, self.keeps_order, set_history).encode(value)
 
-    def decode(self, form: CanonicalValue, perturbed: bool = False) -> Any:
+    def decode(self, form: CanonicalValue, perturbed: bool = False, reordering: Reordering | None = None) -> Any:
         """Build a fresh value from its canonical form.
 
         Args:
             form: A result of `encode`.
             perturbed: If true, change the order of sets and dicts, which exposes code that depends on it.
+            reordering: If given, the order in which all sets iterate.
 
         Returns:
             A new value that equals the encoded one.
         """
         reverses_dicts = perturbed and not self.keeps_order
-        return Decoder(self._references.find, reverses_dicts, perturbed and self._perturbs_sets).decode(form)
+        perturbs_sets = perturbed and self._perturbs_sets
+        return Decoder(self._references.find, reverses_dicts, perturbs_sets, reordering).decode(form)
 
 
 class Encoder:
     """An encoder for one value. It remembers the mutable objects that it has seen, to preserve aliasing."""
 
-    def __init__(self, references: References, keeps_order: bool) -> None:
-        self.references, self.keeps_order = references, keeps_order
+    def __init__(self, references: References, keeps_order: bool, set_history: SetHistory | None = None) -> None:
+        self.references, self.keeps_order, self.set_history = references, keeps_order, set_history
         self.seen: dict[int, int] = {}
         self.alive: list[Any] = []  # Keeping these objects alive prevents their ids from being reused.
 
@@ -163,6 +173,8 @@ class Encoder:
 
     def elements(self, value: Collection[Any]) -> Iterable[CanonicalValue]:
         """Encode the elements of a set."""
+        if self.set_history is not None:
+            self.set_history.note(value)
         return [self.encode(element) if form is _SHARED else form for form, element in self._sorted(value)]
 
     def _pairs(self, items: Iterable[tuple[Any, Any]], keeps_order: bool) -> Iterable[CanonicalValue]:
@@ -238,7 +250,7 @@ def _reduce(value: Any) -> Any:
 def _is_mutable(kind: type) -> bool:
     """Return whether aliasing matters for objects of this type. A user's class can be both hashable and mutable."""
     if kind in TAGS:
-        return kind in (list, dict, set)
+        return kind in (list, dict, set, ReorderedSet)
     if issubclass(kind, Enum):
         return False
     equals: Any = kind.__eq__

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ds101.canonical.set_history import ReorderedFrozenset, ReorderedSet
 from ds101.errors import Mistake
 from ds101.model.frozen import FrozenDict, FrozenList, FrozenSet
 
@@ -20,7 +21,8 @@ CanonicalValue = Any  # None | str | int | bytes | tuple[Any, ...]. The recursiv
 ATOMS = frozenset({type(None), str, int, bytes})  # Values of these types are their own canonical form.
 READ_ONLY: dict[str, Any] = {"L": FrozenList, "S": FrozenSet, "D": FrozenDict}
 TAGS: dict[type, str] = {
-    tuple: "t", list: "l", set: "s", frozenset: "z", dict: "d", **{kind: tag for tag, kind in READ_ONLY.items()}
+    tuple: "t", list: "l", set: "s", frozenset: "z", dict: "d", **{kind: tag for tag, kind in READ_ONLY.items()},
+    ReorderedSet: "s", ReorderedFrozenset: "z",
 }  # fmt: skip
 
 

@@ -41,15 +41,15 @@ def _candidates(elements: list[Any]) -> Iterator[set[Any]]:
         yield _in_larger_table(elements, count)
     # For one pair of strings in seven, the same string comes first in all of those tables.
     leading = list(set(elements))[:2]
-    if all(map(_is_text, leading)):
+    if all(map(is_text, leading)):
         for jumps in range(1, MAX_JUMPS + 1):
             yield _with_displaced(elements, leading, jumps)
 
 
-def _is_text(value: Any) -> bool:
+def is_text(value: Any) -> bool:
     """Return whether the value is or contains a string, so that its hash differs between processes."""
     if isinstance(value, tuple | frozenset):
-        return any(map(_is_text, value))
+        return any(map(is_text, value))
     return isinstance(value, str | bytes)
 
 

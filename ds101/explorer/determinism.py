@@ -1,8 +1,12 @@
 """Checks that handlers are deterministic, so that the same state and event always have the same effects.
 
-The search runs each handler once and caches the result. Its verdict would be meaningless if a handler read the wall
-clock, the global `random` or a mutable global, or depended on set order or `hash()`. Some handler runs are therefore
-repeated with reordered sets and dicts and with different hashes, and the results are compared.
+The search runs each handler once and caches the result. Its verdict would be meaningless if a handler depended on the
+wall clock, the global `random`, a changing global, the order of a set or `hash()`. Three checks repeat handler runs and
+compare the results:
+
+- Some runs are repeated with reordered sets and dicts and with different hashes, as in another process.
+- Every run that uses a clock, a generator or a changing variable is repeated with other values (`outside_inputs`).
+- Once a set's order may depend on its history, every run is repeated with other orders (`canonical.set_history`).
 """
 
 from __future__ import annotations
@@ -12,13 +16,19 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any, Literal
 
+from ds101.canonical.set_history import Reordering, SetHistory
 from ds101.errors import Mistake
+from ds101.explorer.outside_inputs import OutsideInputs, describe
+from ds101.explorer.recording_context import NondeterminismError
+from ds101.explorer.stand_ins import Reading, Readings
 from ds101.model.code_transfer import walk
 from ds101.model.constants import Constants
 from ds101.model.node import Node
 
 ALWAYS_RECHECKED_RUNS = 1_000  # The first runs are all repeated.
 RECHECK_INTERVAL = 16  # After that, one run in this many is repeated.
+MAX_TURNS = 9  # The number of orders to try. In a set of up to eight elements, each one gets to be first.
+NOT_DETERMINISTIC = "is not deterministic: it was run twice with the same state and event, and behaved differently."
 _any_set_order = ContextVar("any_set_order", default=False)
 
 
@@ -27,7 +37,8 @@ def allowing_any_set_order() -> Iterator[None]:
     """Accept handlers that depend on the order of a set, and explore only the order that this process happens to use.
 
     Python may use any order, so every run that the search finds is possible. A lab needs this, because a solution that
-    takes an arbitrary element from a set can be correct.
+    takes an arbitrary element from a set can be correct. For the same reason, no run is probed for outside inputs: a
+    correct solution may draw from the global `random`, and the judge could not probe code in a sandbox anyway.
     """
     token = _any_set_order.set(True)
     try:
@@ -45,19 +56,90 @@ class RestartSearch(BaseException):
 
 
 class DeterminismCheck:
-    """A sampler that picks handler runs to repeat and compares them, including send order if `order_matters`."""
+    """The checks that all nodes of one search share. They compare the order of sends if `order_matters`.
+
+    Attributes:
+        runs: The number of handler runs, excluding repeats.
+        is_strict: False in a lab, which only repeats a sample of the runs.
+        inputs: The outside inputs of the nodes' code.
+        rechecks: For each node, a function that checks all of its runs again.
+    """
 
     def __init__(self, classes: dict[str, type[Node]], order_matters: bool) -> None:
         self.order_matters = order_matters
         self.runs = 0
-        self.perturbs_sets = not _any_set_order.get()
+        self.perturbs_sets = self.is_strict = not _any_set_order.get()
+        self.inputs = OutsideInputs(tuple(classes.values()) if self.is_strict else ())
+        self.rechecks: list[Callable[[], None]] = []
         self._constants = Constants(walk(list(classes.values())))
+        self._causes: dict[str, Reading] = {}  # For each handler, the outside input that it depends on.
+        self._order_dependent: set[str] = set()
+        self._checked_knowledge = (0, False)
 
     def should_repeat(self) -> bool:
         """Count a run and return whether to repeat it. Raise `Mistake` if the run modified a constant."""
         self._constants.check()
         self.runs += 1
+        return self.is_sampled
+
+    @property
+    def is_sampled(self) -> bool:
+        """Whether the latest run is among those that are repeated without a particular reason."""
         return self.runs <= ALWAYS_RECHECKED_RUNS or self.runs % RECHECK_INTERVAL == 0
+
+    def find_outside_input(self, handler: str, run: Any, rerun: Callable[[], Any], readings: Readings | None) -> str:
+        """Return a sentence about the outside input that a handler depends on, or an empty string.
+
+        Args:
+            handler: The name of the handler.
+            run: The outcome of the run that was watched last.
+            rerun: Repeats that run and returns its outcome.
+            readings: The readings of that run.
+
+        Raises:
+            Mistake: If the handler behaves differently every time.
+            NondeterminismError: If it does so sometimes. A counterexample could not repeat such a run.
+        """
+        cause = self._causes.get(handler) or self.inputs.find_cause(handler, rerun, run, readings)
+        if cause is None:
+            return ""
+        self._causes[handler] = cause
+        second, third = self.inputs.watch(rerun)[0], self.inputs.watch(rerun)[0]
+        if run != second != third != run:
+            raise Mistake(f"{handler} {NOT_DETERMINISTIC} It {describe(cause)}")
+        if not run == second == third:
+            raise NondeterminismError(f"{handler} {describe(cause)}")
+        return f"{handler} {describe(cause)}"
+
+    def find_set_order(self, handler: str, outcomes: Any, rerun: Callable[[Reordering], Any], sets: SetHistory) -> str:
+        """Return a sentence that says that a handler's outcomes depend on the order of a set, or an empty string."""
+        for turn in range(0 if handler in self._order_dependent or handler in self._causes else MAX_TURNS):
+            reordering = Reordering(sets, turn)
+            if rerun(reordering) != outcomes:
+                self._order_dependent.add(handler)
+                return (
+                    f"{handler} depends on the order of a set, which can vary with the order in which its elements "
+                    "were added and removed. Iterate over sorted(the_set), and use min(the_set) instead of pop()."
+                )
+            # A copy of a set is a built-in set again, whose use goes unnoticed. It follows the first turn, though.
+            if turn >= reordering.largest or not (reordering.was_used or self.is_sampled):
+                break
+        return ""
+
+    def may_depend_on_history(self, sets: SetHistory) -> bool:
+        """Return whether a handler could observe an order that the history of a set has determined."""
+        return sets.has_irregular_sets or (sets.has_sets and "pop" in self.inputs.names)
+
+    def recheck_earlier_runs(self, sets: SetHistory) -> None:
+        """Check all runs again if a variable or a set has turned out to vary since they were checked."""
+        while not (self._causes or self._order_dependent):
+            knowledge = (self.inputs.discoveries, sets.has_irregular_numbers)
+            if knowledge == self._checked_knowledge:
+                return
+            self._checked_knowledge, runs = knowledge, self.runs
+            for recheck in self.rechecks:
+                recheck()
+            self.runs = runs
 
     def compare(self, handler: str, run: Any, perturbed: Any, rerun: Callable[[], Any], keeps_order: bool) -> None:
         """Raise `Mistake` if a run and its perturbed repeat differ, or `RestartSearch` if dict order may be why."""
@@ -65,9 +147,8 @@ class DeterminismCheck:
             return
         if run != rerun():
             raise Mistake(
-                f"{handler} is not deterministic: it was run twice with the same state and event, and behaved "
-                "differently. Use only self, the handler's arguments and self.random, not the system clock, the random "
-                "module or other globals."
+                f"{handler} {NOT_DETERMINISTIC} Use only self, the handler's arguments and self.random, not the system "
+                "clock, the random module or other globals."
             )
         if not keeps_order:
             raise RestartSearch("order")

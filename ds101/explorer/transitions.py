@@ -7,13 +7,15 @@ ids. Handlers must therefore be deterministic: the same state and event must alw
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import redirect_stdout
+from contextlib import nullcontext, redirect_stdout
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 import cloudpickle
 import msgspec
 
 from ds101.canonical import CanonicalValue, Codec
+from ds101.canonical.set_history import Reordering
 from ds101.errors import HandlerTimeout, Mistake
 from ds101.explorer.determinism import DeterminismCheck
 from ds101.explorer.hash_perturbation import perturbed_hashes
@@ -25,6 +27,7 @@ from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_fo
 from ds101.model.pickler import dumps
 from ds101.model.source_location import user_frames
 from ds101.model.stable_text import without_addresses
+from ds101.model.state import sets_within
 from ds101.world.effects import Saved, TimerKey, no_handler
 from ds101.world.handler_run import current_handler
 from ds101.world.pending_errors import format_crash, with_location
@@ -108,6 +111,8 @@ class TransitionTable:
         self._choices = ScriptedRandom(0)
         self._pickled: dict[tuple[CanonicalValue, bool], bytes] = {}
         self._unpickled: dict[bytes, CanonicalValue] = {}
+        self._carries_sets: dict[Event, bool] = {}
+        purity.rechecks.append(self._recheck)
 
     def id_of(self, local: Local) -> int:
         """Return the id of a local state, assigning one if the state is new."""
@@ -131,6 +136,7 @@ class TransitionTable:
         cached = self._known.get((local, event))
         if cached is None:
             cached = self._known[local, event] = tuple(self._outcomes(local, event))
+            self.determinism.recheck_earlier_runs(self.codec.set_history)
         return cached
 
     def crashed(self, local: int) -> int:
@@ -149,33 +155,100 @@ class TransitionTable:
             error = f"got a {envelope.type} from {envelope.src}. {no_handler(self.node_class, envelope.type)}"
             yield LocalTransition(local, (), (), None, error)
             return
+        for run, choices in self._checked_runs(local, event):
+            yield from self._transitions(local, event, run, choices)
+
+    def _runs(self, run_script: Callable[[Sequence[int]], Run]) -> Iterator[tuple[Run, tuple[int, ...]]]:
+        """Yield a run for each sequence of random choices, together with that sequence."""
         scripts: list[tuple[int, ...]] = [()]
         while scripts:
             script = scripts.pop()
             try:
-                run = self.run(local, event, script)
+                run = run_script(script)
             except NondeterminismError as reason:
-                self.unsupported.append(str(reason))
+                self._note_unsupported(str(reason))
                 continue
             choices = (*script, *(0 for _ in run.scene.options[len(script) :]))
             for index in reversed(range(len(script), len(choices))):
                 scripts += [(*choices[:index], other) for other in reversed(range(1, run.scene.options[index]))]
-            yield from self._transitions(local, event, run, choices)
+            yield run, choices
+
+    def _note_unsupported(self, reason: str) -> None:
+        if reason and reason not in self.unsupported:
+            self.unsupported.append(reason)
+
+    # Checking for determinism
+
+    def _checked_runs(self, local: int, event: Event) -> list[tuple[Run, tuple[int, ...]]]:
+        """Return the runs for all random choices, after checking that their outcomes do not depend on a set's order."""
+        determinism, sets = self.determinism, self.codec.set_history
+        runs = list(self._runs(partial(self.run, local, event)))
+        has_sets = determinism.is_strict and self._has_sets(event)
+        if not (determinism.may_depend_on_history(sets) or (has_sets and determinism.is_sampled)):
+            return runs
+        if any(isinstance(run.raised, HandlerTimeout) for run, _ in runs):
+            return runs
+
+        def outcomes_with(reordering: Reordering) -> set[tuple[Any, ...]]:
+            run_script = partial(self.run_once, local, event, reordering=reordering)
+            reruns = self._runs(lambda script: determinism.inputs.watch(partial(run_script, script))[0])
+            return {self._effects(run) for run, _ in reruns}
+
+        # A random choice from `list(the_set)` has the same outcomes in any order, so they are compared as a whole.
+        outcomes = {self._effects(run) for run, _ in runs}
+        self._note_unsupported(determinism.find_set_order(self._title(event), outcomes, outcomes_with, sets))
+        return runs
+
+    def _recheck(self) -> None:
+        for local, event in list(self._known):
+            if self.handler(event) is not None:
+                self._checked_runs(local, event)
+
+    def _has_sets(self, event: Event) -> bool:
+        """Return whether a message or timer contains a set."""
+        if event not in self._carries_sets:
+            body = self.messages.envelopes[event].body if isinstance(event, int) else getattr(event, "body", b"")
+            sets = list(sets_within(self._arguments(event))) if b"[" in body else []  # A set is sent as an array.
+            for elements in sets:
+                self.codec.set_history.note(elements)
+            self._carries_sets[event] = bool(sets)
+        return self._carries_sets[event]
 
     def run(self, local: int, event: Event, script: Sequence[int]) -> Run:
-        """Run the handler, sometimes twice to check that it is deterministic. Raise `Mistake` if it is not."""
-        run = self.run_once(local, event, script)
-        # Repeating a run that timed out would only time out again.
-        if not isinstance(run.raised, HandlerTimeout) and self.determinism.should_repeat():
-            perturbed = self.run_once(local, event, script, otherwise=True)
-            self.determinism.compare(
-                f"{self.node_class.__name__}.{self.handler(event)}",
+        """Run the handler, and repeat it as needed to check that it is deterministic.
+
+        Raises:
+            Mistake: If the handler is plainly not deterministic. Other findings are added to `unsupported`.
+        """
+        determinism, run_again = self.determinism, partial(self.run_once, local, event, script)
+        run, readings = determinism.inputs.watch(run_again)
+        if isinstance(run.raised, HandlerTimeout):  # Repeating this run would only time out again.
+            return run
+        should_repeat = determinism.should_repeat()
+        if determinism.inputs.are_in_use(readings):
+            probe = partial(self._probe, run_again)
+            if reason := determinism.find_outside_input(self._title(event), self._effects(run), probe, readings):
+                self._note_unsupported(reason)
+                return run
+        if should_repeat:
+            determinism.compare(
+                self._title(event),
                 self._fingerprint(run),
-                self._fingerprint(perturbed),
-                lambda: self._fingerprint(self.run_once(local, event, script)),
+                self._fingerprint(determinism.inputs.watch(partial(run_again, otherwise=True))[0]),
+                lambda: self._fingerprint(determinism.inputs.watch(run_again)[0]),
                 self.codec.keeps_order,
             )
         return run
+
+    def _probe(self, run_again: Callable[[], Run]) -> tuple[Any, ...] | None:
+        """Return the effects of a repeat, or None if it took a path that the search cannot follow."""
+        try:
+            return self._effects(run_again())
+        except (NondeterminismError, Mistake):
+            return None
+
+    def _title(self, event: Event) -> str:
+        return f"{self.node_class.__name__}.{self.handler(event)}"
 
     def _fingerprint(self, run: Run) -> tuple[Any, ...]:
         """Return the parts of a run that must be identical when it is repeated."""
@@ -184,12 +257,31 @@ class TransitionTable:
         saves = [(save.key, None if save.data is None else self.tree_of(save.data)) for save in context.saves()]
         return run.attributes, run.error, sends, saves, after_handler((), context.timer_requests()), context.options
 
+    def _effects(self, run: Run) -> tuple[Any, ...]:
+        """Return everything about a run that the search can observe, as a hashable value."""
+        if run.raised is not None:  # The text of an exception is like a log line.
+            return (type(run.raised),)
+        attributes, _, sends, saves, timers, _ = self._fingerprint(run)
+        canceled = frozenset(request.key for request in run.scene.timer_requests())
+        written = tuple(saves) if self.crashing else frozenset(dict(saves).items())
+        return attributes, tuple(sends), written, timers, canceled, tuple(sorted(run.scene.options))
+
+    # Running a handler
+
     def run_once(
-        self, local: int, event: Event, script: Sequence[int], otherwise: bool = False, *, event_id: str = ""
+        self,
+        local: int,
+        event: Event,
+        script: Sequence[int],
+        otherwise: bool = False,
+        *,
+        event_id: str = "",
+        reordering: Reordering | None = None,
     ) -> Run:
         """Run the handler once. If `otherwise` is true, reorder its sets and dicts and perturb `hash()`.
 
         A run that belongs to a trace has the `event_id` of its trigger, and is passed to the current step observer.
+        With a `reordering`, the sets in the node's attributes, its storage and the event have that order.
         """
         state = self.locals[local]
         keeps_order = self.codec.keeps_order
@@ -197,20 +289,20 @@ class TransitionTable:
             self.name,
             self.nodes,
             self.node_class,
-            self._storage_of(state, otherwise),
+            self._reordered_storage(state, reordering) if reordering else self._storage_of(state, otherwise),
             self._choices,
             script,
             otherwise,
             keeps_order,
         )
         node = new_node(self.node_class, context)
-        vars(node).update(self.codec.decode(state.attributes, otherwise))
+        vars(node).update(self.codec.decode(state.attributes, otherwise, reordering))
         exception = None
         current_handler.node = self.name
         current_handler.perturbed, current_handler.keeps_order = otherwise, keeps_order
         try:
-            with redirect_stdout(CapturedStdout(context)), perturbed_hashes(otherwise):
-                self._call_handler(node, event, event_id)
+            with redirect_stdout(CapturedStdout(context)), perturbed_hashes(otherwise), reordering or nullcontext():
+                self._call_handler(node, event, event_id, reordering)
         except (KeyboardInterrupt, NondeterminismError):
             raise
         except OutOfTime as error:
@@ -222,9 +314,11 @@ class TransitionTable:
         context.check()
         return Run(context, self._frozen(node), exception)
 
-    def _call_handler(self, node: Node, event: Event, event_id: str) -> None:
+    def _call_handler(self, node: Node, event: Event, event_id: str, reordering: Reordering | None) -> None:
         handler = start_node if event == START else getattr(node, str(self.handler(event)))
         arguments = (node,) if event == START else self._arguments(event)
+        if reordering and self._has_sets(event):
+            arguments = self.codec.decode(self.codec.encode(arguments), reordering=reordering)
         if event_id and (observer := step_observer.get()) is not None:
             run_observed(observer, event_id, node, handler, *arguments)
         else:
@@ -286,6 +380,10 @@ class TransitionTable:
 
     def _storage_of(self, local: Local, perturbed: bool = False) -> dict[str, bytes]:
         return {key: self._bytes(tree, perturbed) for key, tree in local.storage}
+
+    def _reordered_storage(self, local: Local, reordering: Reordering) -> dict[str, bytes]:
+        with reordering:
+            return {key: dumps(self.codec.decode(tree, reordering=reordering)) for key, tree in local.storage}
 
     def _bytes(self, tree: CanonicalValue, perturbed: bool) -> bytes:
         data = self._pickled.get((tree, perturbed))

@@ -1,0 +1,302 @@
+"""Finding out whether a run depends on a clock, on an unseeded random generator or on a shared variable that changes.
+
+Using such an input is harmless if it only ends up in a log. A run that has used one is therefore **probed**: it is
+repeated with other values of the input, and it depends on the input if its outcome changes. The values are a few
+extremes and the numbers that occur in the code, because a rare condition usually compares with one of those.
+
+>>> import time
+>>> def is_late():
+...     return time.time() > 4e9
+>>> inputs = OutsideInputs(is_late)
+>>> outcome, readings = inputs.watch(is_late)
+>>> inputs.find_cause("is_late", is_late, outcome, readings).source
+'time.time()'
+"""
+
+from __future__ import annotations
+
+import builtins
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from itertools import chain, islice, pairwise
+from operator import call
+from typing import Any, NamedTuple, TypeVar
+
+from ds101.explorer.shared_variables import Contents, Reach, Variable, entries, is_special
+from ds101.explorer.stand_ins import HIGHEST, MODULES, Reading, Readings, import_stand_in, stand_in_for
+from ds101.model.source_location import format_location
+
+T = TypeVar("T")
+Snapshot = dict[Variable, Contents]
+
+# Every run that uses an outside input is probed with these. The second exposes a loop that the third would stall.
+EXTREMES = (0, 100_003, HIGHEST, -(10**8))
+THOROUGH_RUNS = 8  # The first runs of a handler with the same readings are probed with all numbers.
+THOROUGH_INTERVAL = 64  # After that, one run in this many is.
+MAX_NUMBERS = 100  # The maximum number of the code's numbers to probe with.
+MAX_VERSIONS = 6  # The number of a variable's values that are remembered for probing.
+MAX_LENGTH = 20_000  # The maximum length to which a probe extends a collection that grows.
+MAX_SWAPPED_ITEMS = 200
+MAX_CACHED_RESULTS = 32  # The number of results of each `lru_cache` that are watched for changes.
+# Multiples of a month, an hour, a minute and a second reach every part of a calendar and every small remainder.
+STRIDES = tuple(count * (31 * 86_400 + 3_661) for count in range(1, 61))
+REMEDIES = {
+    "clock": "The model checker has no clock, so use timers instead.",
+    "random": "Draw from self.random instead, so that the model checker can try every outcome.",
+    "variable": "Nodes share no memory, so keep changing values in self.",
+}
+
+
+class Probe(NamedTuple):
+    """The outside inputs for one repeat: a number to force readings to, and the contents of shared variables."""
+
+    forced: float | None
+    contents: Snapshot
+    only: Reading | None = None
+
+
+def describe(cause: Reading) -> str:
+    """Return the end of a sentence that says what a handler depends on, followed by the remedy."""
+    what = {
+        "clock": f"the wall clock, which it reads with {cause.source}",
+        "random": f"a random generator other than self.random, which it uses through {cause.source}",
+        "variable": f"{cause.source}, which changes from one run to the next",
+    }[cause.kind]
+    where = f" ({format_location(cause.location)})" if cause.location else ""
+    return f"depends on {what}{where}. {REMEDIES[cause.kind]}"
+
+
+class OutsideInputs:
+    """The outside inputs of the code that can be reached from `root`.
+
+    Attributes:
+        names: The names that the code uses.
+        discoveries: A number that grows when a variable changes in a new way, which earlier runs may depend on too.
+    """
+
+    def __init__(self, root: Any) -> None:
+        self._reach = Reach(root)
+        self.names = self._reach.names
+        self.discoveries = 0
+        self._numbers = [*EXTREMES, *_neighbors(self._reach.numbers), *STRIDES]
+        self._readers: list[Callable[[], Contents]] = []
+        self._latest: list[Contents] = []  # The contents of each variable after the most recent run.
+        self._stand_ins: dict[Variable, dict[Any, tuple[Any, Any]]] = {}  # By key: the real value and its stand-in.
+        self._versions: dict[Variable, list[Contents]] = {}  # The first contents of each variable that has changed.
+        self._snapshots: list[Snapshot] = [{}]  # Contents that existed together. A missing variable had not changed.
+        self._counters: dict[tuple[Variable, Any], tuple[float, float]] = {}  # The first two values of each number.
+        self._changed_keys: dict[Variable, Any] = {}
+        self._just_changed: list[Variable] = []
+        self._probed: Counter[Hashable] = Counter()
+        self._add_new_variables()
+        self._cache_reaches = {cache: Reach(cache) for cache in self._reach.caches}
+        self._cache_sizes = dict.fromkeys(self._cache_reaches, 0)
+        for cache in self._cache_reaches:
+            cache.cache_clear()  # A result that was cached earlier would hide what the function reads.
+
+    def _add_new_variables(self) -> None:
+        for variable in self._reach.variables[len(self._readers) :]:
+            self._readers.append(variable.read)
+            self._latest.append(variable.read())
+            self._find_stand_ins(variable, self._latest[-1])
+
+    def _find_stand_ins(self, variable: Variable, contents: Contents) -> None:
+        for key, value in entries(contents):
+            stand_in = value if is_special(key) else stand_in_for(value, variable.name_of(key))
+            if stand_in is not value:
+                self._stand_ins.setdefault(variable, {})[key] = value, stand_in
+
+    # Watching a run
+
+    def watch(self, run: Callable[[], T], probe: Probe | None = None) -> tuple[T, Readings | None]:
+        """Call a function, and return its result and its readings. Also note which variables it has changed."""
+        may_import = not MODULES.isdisjoint(self._reach.imports)
+        if not (self._stand_ins or may_import):
+            result = run()
+            self._note_changes()
+            return result, None
+        real_import = builtins.__import__
+        try:
+            builtins.__import__ = import_stand_in if may_import else real_import
+            self._swap(install=True)
+            with Readings(*((probe.forced, probe.only) if probe else ())) as readings:
+                return run(), readings
+        finally:
+            builtins.__import__ = real_import
+            self._swap(install=False)
+            self._note_changes()
+
+    def _swap(self, install: bool) -> None:
+        """Put the stand-ins into their variables or take them out, unless the code has assigned something else."""
+        for variable, pairs in self._stand_ins.items():
+            contents = variable.read()
+            for key, value in list(entries(contents)):
+                if key in pairs and value is pairs[key][not install]:
+                    contents[key] = pairs[key][install]
+            variable.write(contents)
+
+    def _note_changes(self) -> None:
+        for cache, known_size in self._cache_sizes.items():
+            if known_size < (size := cache.cache_info().currsize) <= MAX_CACHED_RESULTS:
+                self._cache_sizes[cache] = size
+                self._reach.add_cached_results(cache)
+                self._add_new_variables()
+        previous, self._latest = self._latest, list(map(call, self._readers))
+        self._just_changed = []
+        if _equal(previous, self._latest):
+            return
+        discoveries = self.discoveries
+        for variable, before, after in zip(self._reach.variables, previous, self._latest, strict=False):
+            if not _equal(before, after):
+                self._note_change(variable, before, after)
+        if self.discoveries > discoveries:
+            self._snapshots.append(self._current())
+            self._add_new_variables()
+
+    def _note_change(self, variable: Variable, before: Contents, after: Contents) -> None:
+        is_resized = variable.is_collection and len(after) != len(before)
+        old, new = ({}, {}) if is_resized else (dict(entries(before)), dict(entries(after)))
+        keys = [key for key in old | new if key not in old or key not in new or not _equal([old[key]], [new[key]])]
+        if keys and all(map(is_special, keys)):
+            return
+        self._just_changed.append(variable)
+        self._changed_keys.setdefault(variable, next((key for key in keys if not is_special(key)), ""))
+        versions = self._versions.setdefault(variable, [before])
+        counted = [key for key in keys if _is_number(old.get(key)) and _is_number(new.get(key))]
+        for key in counted:
+            if (variable, key) not in self._counters:
+                self._counters[variable, key] = old[key], new[key]
+                self.discoveries += sum(known is variable for known, _ in self._counters) <= MAX_VERSIONS
+        is_only_counting = bool(keys) and counted == keys
+        if len(versions) < MAX_VERSIONS and not is_only_counting and not any(_equal(after, old) for old in versions):
+            versions.append(after)
+            self.discoveries += 1
+            self._find_stand_ins(variable, after)
+            for key, value in entries(after):
+                self._reach.add(value, variable.name_of(key))
+
+    def _current(self) -> Snapshot:
+        return {variable: variable.read() for variable in self._versions}
+
+    def _completed(self, snapshot: Snapshot) -> Snapshot:
+        """Add the first contents of the variables that began to change only after a snapshot was taken."""
+        return {variable: snapshot.get(variable, versions[0]) for variable, versions in self._versions.items()}
+
+    # Probing a run
+
+    def are_in_use(self, readings: Readings | None) -> bool:
+        """Return whether a run with these readings may have used an outside input."""
+        return bool(self._versions or (readings and readings.taken))
+
+    def find_cause(
+        self, subject: Hashable, run: Callable[[], T], outcome: T, readings: Readings | None
+    ) -> Reading | None:
+        """Return an outside input that the outcome of a run depends on, or None.
+
+        Args:
+            subject: The identity of the code that ran. Only some of the runs of each subject get every probe.
+            run: Repeats the run and returns its outcome.
+            outcome: The outcome of the run that `watch` has just made.
+            readings: The readings of that run.
+        """
+        if readings and readings.unforceable:
+            return readings.unforceable
+        taken = tuple(dict.fromkeys(readings.taken if readings else ()))
+        key = (subject, taken, *self._just_changed, self.discoveries)
+        self._probed[key] += 1
+        is_thorough = self._probed[key] <= THOROUGH_RUNS or self._probed[key] % THOROUGH_INTERVAL == 0
+        numbers = self._numbers if is_thorough else EXTREMES
+        probes: Iterable[Probe] = [Probe(number, {}) for number in numbers if taken]
+        # Swapping a large collection in and out for every run would take quadratic time.
+        if self._versions and (is_thorough or sum(map(len, self._current().values())) <= MAX_SWAPPED_ITEMS):
+            probes = chain(probes, self._variable_probes(numbers))
+        for probe in probes:
+            probed_outcome, probed_readings = self._try(probe, run)
+            if probed_outcome != outcome:
+                return self._blame(probe, [*taken, *probed_readings], lambda one: self._try(one, run)[0] != outcome)
+        return None
+
+    def _variable_probes(self, numbers: Iterable[float]) -> Iterator[Probe]:
+        yield from (Probe(None, self._completed(snapshot)) for snapshot in list(self._snapshots))
+        for number in numbers:
+            if contents := self._counted_to(number):
+                yield Probe(None, contents)
+
+    def _counted_to(self, number: float) -> Snapshot:
+        """Return the variables as they would be if their counters and sizes reached a number."""
+        contents: Snapshot = {}
+        for variable, (first, *_) in self._versions.items():
+            is_possible_length = variable.is_collection and len(first) + 1 <= number < MAX_LENGTH
+            if is_possible_length and len(items := variable.read()) > len(first):
+                contents[variable] = _grown(items, int(number))
+        for (variable, key), (first, second) in self._counters.items():
+            # A counter only moves away from its first value, and the code may rely on that.
+            if (number - first) * (second - first) >= 0:
+                counters = contents.get(variable) or variable.read()
+                if key in (counters if type(counters) is dict else range(len(counters))):
+                    counters[key] = type(second)(number)
+                    contents[variable] = counters
+        return contents
+
+    def _try(self, probe: Probe, run: Callable[[], T]) -> tuple[T, list[Reading]]:
+        """Return the outcome and the readings of a probe, and leave the variables as they were."""
+        saved = self._current()
+        try:
+            self._assign(probe.contents)
+            outcome, readings = self.watch(run, probe)
+            return outcome, readings.taken if readings else []
+        finally:
+            self._assign(self._completed(saved))
+
+    def _assign(self, snapshot: Snapshot) -> None:
+        for variable, contents in snapshot.items():
+            variable.write(contents)
+        if snapshot:
+            self._latest = list(map(call, self._readers))
+        # A cached result would hide an input from a probe, or carry a forced value into later runs.
+        inputs = {variable.name for variable in (*self._stand_ins, *self._versions)} if self._cache_reaches else set()
+        for cache, reach in self._cache_reaches.items():
+            if not MODULES.isdisjoint(reach.imports) or any(variable.name in inputs for variable in reach.variables):
+                cache.cache_clear()
+
+    def _blame(self, probe: Probe, taken: list[Reading], changes_outcome: Callable[[Probe], bool]) -> Reading:
+        """Return the part of a probe that changes the outcome on its own, or else its first part."""
+        parts = {reading: Probe(probe.forced, {}, reading) for reading in taken if probe.forced is not None}
+        for variable, contents in probe.contents.items():
+            name = variable.name_of(self._changed_keys[variable])
+            parts[Reading("variable", name)] = Probe(None, {variable: contents})
+        return next((reading for reading, part in parts.items() if changes_outcome(part)), next(iter(parts)))
+
+
+def _grown(contents: Contents, length: int) -> Contents:
+    """Return a collection that is extended with imitations of its last item, if there is a way to make them."""
+    missing = range(length - len(contents))
+    *_, last = contents
+    if type(contents) is list:
+        return contents[:length] + [last] * len(missing)
+    if type(last) not in (int, str):
+        return contents
+    # No real key is like these, so a table of cached results still gives the right answers.
+    keys = [f"\0{index}" if type(last) is str else -(HIGHEST**2) - index for index in missing]
+    return contents | (dict.fromkeys(keys, contents[last]) if type(contents) is dict else set(keys))
+
+
+def _neighbors(numbers: dict[float, None]) -> list[float]:
+    """Return each number with one just below and one just above it, and the midpoints between close ones."""
+    neighbors: dict[float, None] = {}
+    for number in islice((number for number in numbers if abs(number) < HIGHEST), MAX_NUMBERS):
+        step = 1 if abs(number) >= 1 or type(number) is int else number / 1_000
+        neighbors |= dict.fromkeys((number - step, number, number + step))
+    ascending = sorted(neighbors)
+    return [*neighbors, *((low + high) / 2 for low, high in pairwise(ascending) if high - low < 1)]
+
+
+def _is_number(value: Any) -> bool:
+    return type(value) in (int, float)
+
+
+def _equal(first: Contents, second: Contents) -> bool:
+    try:
+        return bool(first == second)
+    except Exception:  # Items are compared only if they are different objects. NumPy's arrays then raise.
+        return False

@@ -1,0 +1,292 @@
+"""The places outside a node's state in which the user's code can keep a value from one call to the next.
+
+These are globals, closure variables, default arguments, the attributes of classes, functions and global objects, and
+the collections inside any of them. `code_transfer.walk` finds values, but the model checker also has to replace them.
+
+>>> def remember(item, seen=[]):
+...     seen.append(item)
+>>> reach = Reach(remember)
+>>> remember("x")
+>>> [variable.name for variable in reach.variables if variable.read() == ["x"]]
+['the default argument `seen` of remember']
+"""
+
+from __future__ import annotations
+
+import builtins
+import gc
+import sys
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator, MutableMapping
+from contextlib import suppress
+from dataclasses import dataclass
+from dis import get_instructions, opmap
+from enum import Enum
+from functools import _lru_cache_wrapper, cached_property, partial, partialmethod, singledispatchmethod
+from threading import local
+from types import BuiltinMethodType, CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from typing import Any
+
+from ds101.model.code_names import global_names
+from ds101.model.code_transfer import names_used_by
+from ds101.model.module_names import imported_inside, is_local
+from ds101.model.source_location import is_user_code
+from ds101.model.state import IMMUTABLE, MUTABLE, own_slots
+
+Contents = Any  # A shallow copy of what a variable holds: a dict, a list or a set.
+
+# For each kind of wrapper, the attributes that lead to the user's code or data.
+_WRAPPED: dict[type, tuple[str, ...]] = {
+    staticmethod: ("__func__",),
+    classmethod: ("__func__",),
+    property: ("fget", "fset"),
+    cached_property: ("func",),
+    singledispatchmethod: ("dispatcher",),
+    partial: ("func", "args", "keywords"),
+    partialmethod: ("func", "args", "keywords"),
+    MethodType: ("__func__", "__self__"),
+    BuiltinMethodType: ("__self__",),
+    _lru_cache_wrapper: ("__wrapped__",),
+}
+
+
+@dataclass(eq=False)
+class Variable:
+    """A place that holds one or more values.
+
+    Attributes:
+        name: A description for messages. If it contains `{}`, that stands for the name of an attribute.
+        read: Returns the contents.
+        write: Replaces the contents.
+        is_collection: Whether this is a list, dict or set that the code uses as such, as opposed to a namespace.
+    """
+
+    name: str
+    read: Callable[[], Contents]
+    write: Callable[[Contents], None]
+    is_collection: bool = False
+
+    def name_of(self, key: Any) -> str:
+        """Return the description of one of the values."""
+        return self.name.replace("{}", key) if type(key) is str else self.name
+
+
+def entries(contents: Contents) -> Iterable[tuple[Any, Any]]:
+    """Return the keys or indexes of a variable's contents, with their values. A set has none."""
+    return contents.items() if isinstance(contents, dict) else enumerate(contents) if type(contents) is list else ()
+
+
+def is_special(key: Any) -> bool:
+    """Return whether an attribute belongs to Python or a library, which may add it to a class at any time."""
+    return type(key) is str and key.startswith("__") and key.endswith("__")
+
+
+class Reach:
+    """Everything that the user's code can reach from a class or function.
+
+    Attributes:
+        variables: The places that hold values.
+        names: The global and attribute names that the code uses.
+        imports: The modules that its functions import when they run.
+        numbers: The numbers that occur in the code or in its named constants.
+        caches: The functions that `functools.lru_cache` has wrapped.
+    """
+
+    def __init__(self, root: Any) -> None:
+        self.variables: list[Variable] = []
+        self.names: set[str] = set()
+        self.imports: set[str] = set()
+        self.numbers: dict[float, None] = {}
+        self.caches: list[Any] = []
+        self._identities: dict[Any, Any] = {}  # The values keep the objects alive, so that no ID is reused.
+        self.add(root, "a value that the nodes share")
+
+    def add(self, root: Any, name: str) -> None:
+        """Add everything that can be reached from a value with this description."""
+        pending = deque([(root, name)])
+        while pending:
+            value, name = pending.popleft()
+            if type(value) in (int, float):
+                self.numbers[value] = None
+            elif type(value) not in IMMUTABLE and self._is_new(id(value), value):
+                pending += self._parts(value, name)
+
+    def add_cached_results(self, cache: Any) -> None:
+        """Add the results that an `lru_cache` holds, because all callers share them and may modify them."""
+        # Only the garbage collector can list them. It sees the results of a bounded cache, its table and its function.
+        referents = gc.get_referents(cache)
+        *results, table = referents[: [id(referent) for referent in referents].index(id(cache.__wrapped__))]
+        self.add((*results, *table.values()), f"a cached result of {getattr(cache, '__name__', 'a function')}")
+
+    def _is_new(self, identity: Any, value: Any) -> bool:
+        is_new = identity not in self._identities
+        self._identities[identity] = value
+        return is_new
+
+    def _parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
+        kind = type(value)
+        if kind is _lru_cache_wrapper and _is_users(value.__module__):
+            self.caches.append(value)
+        if kind in _WRAPPED:
+            yield from ((getattr(value, attribute), name) for attribute in _WRAPPED[kind])
+        elif kind is FunctionType:
+            yield from self._function(value)
+        elif issubclass(kind, type):
+            yield from self._class(value)
+        elif issubclass(kind, tuple | frozenset):
+            yield from ((item, name) for item in value)
+        elif issubclass(kind, MUTABLE):
+            yield from self._variable(Variable(name, _reader(value), partial(_refill, value), is_collection=True))
+        if _is_users_class(kind) or kind in (SimpleNamespace, local):
+            yield kind, name
+            if not issubclass(kind, type | Enum):
+                yield from self._attributes(value, f"the attribute `{{}}` of {name}")
+
+    def _variable(self, variable: Variable) -> Iterator[tuple[Any, str]]:
+        self.variables.append(variable)
+        for key, value in entries(variable.read()):
+            if not is_special(key) or callable(value):
+                yield value, variable.name_of(key)
+
+    def _attributes(self, owner: Any, name: str) -> Iterator[tuple[Any, str]]:
+        if isinstance(getattr(owner, "__dict__", None), dict):
+            yield from self._variable(Variable(name, vars(owner).copy, partial(_refill, vars(owner))))
+        for slot in (slot for base in type(owner).__mro__ for slot in own_slots(base)):
+            yield from self._attribute(owner, slot, name.replace("{}", slot))
+
+    def _attribute(self, owner: Any, attribute: str, name: str) -> Iterator[tuple[Any, str]]:
+        """Add an attribute that is not kept in a dict, such as a slot or the contents of a closure's cell."""
+
+        def read() -> Contents:
+            try:
+                return {"value": getattr(owner, attribute)}
+            except (AttributeError, ValueError):  # It has not been assigned yet.
+                return {}
+
+        def write(contents: Contents) -> None:
+            if contents:
+                object.__setattr__(owner, attribute, contents["value"])
+            elif read():
+                object.__delattr__(owner, attribute)
+
+        return self._variable(Variable(name, read, write))
+
+    def _class(self, cls: type) -> Iterator[tuple[Any, str]]:
+        yield from ((base, "") for base in cls.__bases__)
+        if _is_users_class(cls):
+            name = f"the class attribute `{cls.__name__}.{{}}`"
+            yield from self._variable(Variable(name, vars(cls).copy, partial(_set_class_attributes, cls)))
+
+    def _function(self, function: FunctionType) -> Iterator[tuple[Any, str]]:
+        code = function.__code__
+        cells = zip(code.co_freevars, function.__closure__ or (), strict=True)
+        if not is_users_code(code, function.__globals__):  # A library's decorator may wrap the user's function.
+            yield getattr(function, "__wrapped__", None), ""
+            for _, cell in cells:
+                with suppress(ValueError):
+                    yield cell.cell_contents if callable(cell.cell_contents) else None, ""
+            return
+        names = names_used_by(code)
+        self.names |= names
+        self.imports.update(_imports(code))
+        yield tuple(_constants(code)), ""
+        for name in sorted(global_names(code)):
+            yield from self._global(function.__globals__, name, names)
+        for module in imported_inside(code):
+            yield from self._members(module, names)
+        for name, cell in cells:
+            if name != "__class__" and self._is_new(id(cell), cell):
+                for value, description in self._attribute(cell, "cell_contents", f"the nonlocal variable `{name}`"):
+                    yield value, description
+                    yield from self._members(value, names)
+        yield from self._defaults(function)
+        yield from self._attributes(function, f"the function attribute `{function.__name__}.{{}}`")
+
+    def _defaults(self, function: FunctionType) -> Iterator[tuple[Any, str]]:
+        name = f"the default argument `{{}}` of {function.__name__}"
+        if function.__defaults__:
+            parameters = function.__code__.co_varnames[: function.__code__.co_argcount][-len(function.__defaults__) :]
+            defaults = Variable(
+                name,
+                lambda: dict(zip(parameters, function.__defaults__ or (), strict=False)),
+                lambda contents: setattr(function, "__defaults__", tuple(contents.values())),
+            )
+            yield from self._variable(defaults)
+        yield function.__kwdefaults__, name
+
+    def _global(self, namespace: dict[str, Any], name: str, names: set[str]) -> Iterator[tuple[Any, str]]:
+        def read() -> Contents:
+            return {name: namespace[name]} if name in namespace else {}
+
+        def write(contents: Contents) -> None:
+            if contents:
+                namespace.update(contents)
+            else:
+                namespace.pop(name, None)
+
+        is_builtin = name not in namespace and hasattr(builtins, name)
+        if not is_builtin and self._is_new((id(namespace), name), namespace):
+            yield from self._variable(Variable(f"the global `{name}`", read, write))
+        yield from self._members(namespace.get(name), names - {name})
+
+    def _members(self, module: Any, names: set[str]) -> Iterator[tuple[Any, str]]:
+        """Add the globals with these names, if the value is one of the user's modules."""
+        if type(module) is ModuleType and is_local(module):
+            for name in sorted(names & vars(module).keys()):
+                yield from self._global(vars(module), name, names)
+
+
+def is_users_code(code: CodeType, namespace: dict[str, Any]) -> bool:
+    """Return whether the user wrote some code, or had it generated, as `dataclass` generates `__init__`."""
+    return is_user_code(code.co_filename) or _is_users(namespace.get("__name__"))
+
+
+def _is_users_class(cls: type) -> bool:
+    # A class that `exec` defines in an empty namespace claims to be built in.
+    return _is_users(cls.__module__) or (cls.__module__ == "builtins" and "__module__" in vars(cls))
+
+
+def _is_users(module_name: Any) -> bool:
+    module = sys.modules.get(module_name)
+    return module is None or module_name == "__main__" or is_local(module)
+
+
+def _constants(code: CodeType) -> Iterator[Any]:
+    for constant in code.co_consts:
+        yield from _constants(constant) if isinstance(constant, CodeType) else [constant]
+    # Since Python 3.14, small integers are operands and not constants.
+    if (opcode := opmap.get("LOAD_SMALL_INT")) is not None:
+        pairs = zip(code.co_code[::2], code.co_code[1::2], strict=True)
+        yield from (operand for operation, operand in pairs if operation == opcode)
+
+
+def _imports(code: CodeType) -> Iterator[str]:
+    if opmap["IMPORT_NAME"] in code.co_code[::2]:  # Disassembling is slow, and few functions import anything.
+        yield from (instruction.argval for instruction in get_instructions(code) if instruction.opname == "IMPORT_NAME")
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _imports(constant)
+
+
+def _reader(collection: Any) -> Callable[[], Contents]:
+    return partial(dict if isinstance(collection, dict) else set if isinstance(collection, set) else list, collection)
+
+
+def _refill(collection: Any, contents: Contents) -> None:
+    if isinstance(collection, dict):
+        if list(collection) != list(contents):  # Otherwise, another thread never sees a key disappear.
+            collection.clear()
+        # `Counter.update` would add the values, and `dict.update` would corrupt an `OrderedDict`.
+        (dict.update if type(collection) is dict else MutableMapping.update)(collection, contents)
+    else:
+        collection.clear()
+        (collection.update if isinstance(collection, set) else collection.extend)(contents)
+
+
+def _set_class_attributes(cls: type, contents: Contents) -> None:
+    for name in vars(cls).keys() - contents.keys():
+        if not is_special(name):
+            type.__delattr__(cls, name)
+    for name, value in contents.items():
+        if not is_special(name) and (name not in vars(cls) or vars(cls)[name] is not value):
+            type.__setattr__(cls, name, value)
