@@ -48,7 +48,7 @@ Exploration(broken: the invariant "one leader" does not hold, after 2 steps; 6 s
 - determinism.py, hash_perturbation.py   detection of nondeterministic handlers
 - outside_inputs.py             probing of runs that use a clock, an unseeded generator or a changing global
 - shared_variables.py           the places outside a node in which its code can keep a value
-- stand_ins.py                  replacements for clocks and generators, which record and force readings
+- substitutes.py                replacements for clocks and generators, which record and force readings
 - symmetry.py, permutation.py   symmetry reduction
 - schedule.py, trace_builder.py conversion of a path to a one-line schedule and to a trace
 """

@@ -20,7 +20,7 @@ from ds101.canonical.set_history import Reordering, SetHistory
 from ds101.errors import Mistake
 from ds101.explorer.outside_inputs import OutsideInputs, describe
 from ds101.explorer.recording_context import NondeterminismError
-from ds101.explorer.stand_ins import Reading, Readings
+from ds101.explorer.substitutes import Reading, Readings
 from ds101.model.code_transfer import walk
 from ds101.model.constants import Constants
 from ds101.model.node import Node
@@ -88,7 +88,7 @@ class DeterminismCheck:
         return self.runs <= ALWAYS_RECHECKED_RUNS or self.runs % RECHECK_INTERVAL == 0
 
     def find_outside_input(self, handler: str, run: Any, rerun: Callable[[], Any], readings: Readings | None) -> str:
-        """Return a sentence about the outside input that a handler depends on, or an empty string.
+        """Return a message about the outside input that a handler depends on, or an empty string.
 
         Args:
             handler: The name of the handler.
@@ -112,7 +112,7 @@ class DeterminismCheck:
         return f"{handler} {describe(cause)}"
 
     def find_set_order(self, handler: str, outcomes: Any, rerun: Callable[[Reordering], Any], sets: SetHistory) -> str:
-        """Return a sentence that says that a handler's outcomes depend on the order of a set, or an empty string."""
+        """Return a message if a handler's outcomes depend on the order of a set, or else an empty string."""
         for turn in range(0 if handler in self._order_dependent or handler in self._causes else MAX_TURNS):
             reordering = Reordering(sets, turn)
             if rerun(reordering) != outcomes:

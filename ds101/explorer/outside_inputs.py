@@ -16,6 +16,7 @@ extremes and the numbers that occur in the code, because a rare condition usuall
 from __future__ import annotations
 
 import builtins
+import time
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import chain, islice, pairwise
@@ -23,23 +24,32 @@ from operator import call
 from typing import Any, NamedTuple, TypeVar
 
 from ds101.explorer.shared_variables import Contents, Reach, Variable, entries, is_special
-from ds101.explorer.stand_ins import HIGHEST, MODULES, Reading, Readings, import_stand_in, stand_in_for
+from ds101.explorer.substitutes import (
+    HIGHEST,
+    MODULES,
+    Reading,
+    Readings,
+    import_substitute,
+    needs_substitute,
+    substitute_for,
+)
 from ds101.model.source_location import format_location
 
 T = TypeVar("T")
 Snapshot = dict[Variable, Contents]
 
 # Every run that uses an outside input is probed with these. The second exposes a loop that the third would stall.
-EXTREMES = (0, 100_003, HIGHEST, -(10**8))
+EXTREMES = (0, 100_003, HIGHEST, -15 * 10**8)
 THOROUGH_RUNS = 8  # The first runs of a handler with the same readings are probed with all numbers.
 THOROUGH_INTERVAL = 64  # After that, one run in this many is.
 MAX_NUMBERS = 100  # The maximum number of the code's numbers to probe with.
 MAX_VERSIONS = 6  # The number of a variable's values that are remembered for probing.
 MAX_LENGTH = 20_000  # The maximum length to which a probe extends a collection that grows.
-MAX_SWAPPED_ITEMS = 200
+MAX_SWAPPED_ITEMS = 200  # Variables that hold more items than this are probed only in thorough runs.
 MAX_CACHED_RESULTS = 32  # The number of results of each `lru_cache` that are watched for changes.
 # Multiples of a month, an hour, a minute and a second reach every part of a calendar and every small remainder.
 STRIDES = tuple(count * (31 * 86_400 + 3_661) for count in range(1, 61))
+ROUND_PERIOD = 5 * 86_400  # This is a multiple of a minute, an hour, a day and 1,000 seconds.
 REMEDIES = {
     "clock": "The model checker has no clock, so use timers instead.",
     "random": "Draw from self.random instead, so that the model checker can try every outcome.",
@@ -56,7 +66,7 @@ class Probe(NamedTuple):
 
 
 def describe(cause: Reading) -> str:
-    """Return the end of a sentence that says what a handler depends on, followed by the remedy."""
+    """Describe what a handler depends on and the remedy, in words that follow the handler's name."""
     what = {
         "clock": f"the wall clock, which it reads with {cause.source}",
         "random": f"a random generator other than self.random, which it uses through {cause.source}",
@@ -81,7 +91,7 @@ class OutsideInputs:
         self._numbers = [*EXTREMES, *_neighbors(self._reach.numbers), *STRIDES]
         self._readers: list[Callable[[], Contents]] = []
         self._latest: list[Contents] = []  # The contents of each variable after the most recent run.
-        self._stand_ins: dict[Variable, dict[Any, tuple[Any, Any]]] = {}  # By key: the real value and its stand-in.
+        self._substitutes: dict[Variable, dict[Any, tuple[Any, Any]]] = {}  # By key: the real value and its substitute.
         self._versions: dict[Variable, list[Contents]] = {}  # The first contents of each variable that has changed.
         self._snapshots: list[Snapshot] = [{}]  # Contents that existed together. A missing variable had not changed.
         self._counters: dict[tuple[Variable, Any], tuple[float, float]] = {}  # The first two values of each number.
@@ -98,26 +108,28 @@ class OutsideInputs:
         for variable in self._reach.variables[len(self._readers) :]:
             self._readers.append(variable.read)
             self._latest.append(variable.read())
-            self._find_stand_ins(variable, self._latest[-1])
+            self._find_substitutes(variable, self._latest[-1])
 
-    def _find_stand_ins(self, variable: Variable, contents: Contents) -> None:
+    def _find_substitutes(self, variable: Variable, contents: Contents) -> None:
         for key, value in entries(contents):
-            stand_in = value if is_special(key) else stand_in_for(value, variable.name_of(key))
-            if stand_in is not value:
-                self._stand_ins.setdefault(variable, {})[key] = value, stand_in
+            if is_special(key) or not needs_substitute(value, self.names):
+                continue
+            substitute = substitute_for(value, variable.name_of(key))
+            if substitute is not value:
+                self._substitutes.setdefault(variable, {})[key] = value, substitute
 
     # Watching a run
 
     def watch(self, run: Callable[[], T], probe: Probe | None = None) -> tuple[T, Readings | None]:
         """Call a function, and return its result and its readings. Also note which variables it has changed."""
         may_import = not MODULES.isdisjoint(self._reach.imports)
-        if not (self._stand_ins or may_import):
+        if not (self._substitutes or may_import):
             result = run()
             self._note_changes()
             return result, None
         real_import = builtins.__import__
         try:
-            builtins.__import__ = import_stand_in if may_import else real_import
+            builtins.__import__ = import_substitute if may_import else real_import
             self._swap(install=True)
             with Readings(*((probe.forced, probe.only) if probe else ())) as readings:
                 return run(), readings
@@ -127,8 +139,8 @@ class OutsideInputs:
             self._note_changes()
 
     def _swap(self, install: bool) -> None:
-        """Put the stand-ins into their variables or take them out, unless the code has assigned something else."""
-        for variable, pairs in self._stand_ins.items():
+        """Put the substitutes into their variables or take them out, unless the code has assigned something else."""
+        for variable, pairs in self._substitutes.items():
             contents = variable.read()
             for key, value in list(entries(contents)):
                 if key in pairs and value is pairs[key][not install]:
@@ -171,7 +183,7 @@ class OutsideInputs:
         if len(versions) < MAX_VERSIONS and not is_only_counting and not any(_equal(after, old) for old in versions):
             versions.append(after)
             self.discoveries += 1
-            self._find_stand_ins(variable, after)
+            self._find_substitutes(variable, after)
             for key, value in entries(after):
                 self._reach.add(value, variable.name_of(key))
 
@@ -195,7 +207,7 @@ class OutsideInputs:
 
         Args:
             subject: The identity of the code that ran. Only some of the runs of each subject get every probe.
-            run: Repeats the run and returns its outcome.
+            run: Repeats the run and returns its outcome, which for a run that fails is the class of the exception.
             outcome: The outcome of the run that `watch` has just made.
             readings: The readings of that run.
         """
@@ -207,12 +219,18 @@ class OutsideInputs:
         is_thorough = self._probed[key] <= THOROUGH_RUNS or self._probed[key] % THOROUGH_INTERVAL == 0
         numbers = self._numbers if is_thorough else EXTREMES
         probes: Iterable[Probe] = [Probe(number, {}) for number in numbers if taken]
+        if is_thorough and any(reading.kind == "clock" for reading in taken):
+            # These offsets make the time itself end in each number, for a condition such as `now % 3600 == 7`.
+            aligned = (Probe((number + 0.5 - time.time()) % ROUND_PERIOD, {}) for number in list(self._reach.numbers))
+            probes = chain(probes, islice(aligned, MAX_NUMBERS))
         # Swapping a large collection in and out for every run would take quadratic time.
         if self._versions and (is_thorough or sum(map(len, self._current().values())) <= MAX_SWAPPED_ITEMS):
             probes = chain(probes, self._variable_probes(numbers))
         for probe in probes:
             probed_outcome, probed_readings = self._try(probe, run)
-            if probed_outcome != outcome:
+            # Code may rely on a clock not running backward, as in `assert elapsed >= 0`.
+            is_excused = (probe.forced or 0) < 0 and isinstance(probed_outcome, type)
+            if probed_outcome != outcome and not is_excused:
                 return self._blame(probe, [*taken, *probed_readings], lambda one: self._try(one, run)[0] != outcome)
         return None
 
@@ -254,7 +272,7 @@ class OutsideInputs:
         if snapshot:
             self._latest = list(map(call, self._readers))
         # A cached result would hide an input from a probe, or carry a forced value into later runs.
-        inputs = {variable.name for variable in (*self._stand_ins, *self._versions)} if self._cache_reaches else set()
+        inputs = {variable.name for variable in (*self._substitutes, *self._versions)} if self._cache_reaches else set()
         for cache, reach in self._cache_reaches.items():
             if not MODULES.isdisjoint(reach.imports) or any(variable.name in inputs for variable in reach.variables):
                 cache.cache_clear()
@@ -284,7 +302,7 @@ def _grown(contents: Contents, length: int) -> Contents:
 def _neighbors(numbers: dict[float, None]) -> list[float]:
     """Return each number with one just below and one just above it, and the midpoints between close ones."""
     neighbors: dict[float, None] = {}
-    for number in islice((number for number in numbers if abs(number) < HIGHEST), MAX_NUMBERS):
+    for number in islice(numbers, MAX_NUMBERS):
         step = 1 if abs(number) >= 1 or type(number) is int else number / 1_000
         neighbors |= dict.fromkeys((number - step, number, number + step))
     ascending = sorted(neighbors)

@@ -35,6 +35,7 @@ from ds101.model.state import IMMUTABLE, MUTABLE, own_slots
 
 Contents = Any  # A shallow copy of what a variable holds: a dict, a list or a set.
 
+MAX_NUMBER = 10**10  # Larger numbers are not collected, because a clock cannot be forced that far.
 # For each kind of wrapper, the attributes that lead to the user's code or data.
 _WRAPPED: dict[type, tuple[str, ...]] = {
     staticmethod: ("__func__",),
@@ -106,7 +107,7 @@ class Reach:
         pending = deque([(root, name)])
         while pending:
             value, name = pending.popleft()
-            if type(value) in (int, float):
+            if type(value) in (int, float) and abs(value) < MAX_NUMBER:
                 self.numbers[value] = None
             elif type(value) not in IMMUTABLE and self._is_new(id(value), value):
                 pending += self._parts(value, name)
@@ -189,8 +190,10 @@ class Reach:
         names = names_used_by(code)
         self.names |= names
         self.imports.update(_imports(code))
-        yield tuple(_constants(code)), ""
-        for name in sorted(global_names(code)):
+        constants = tuple(_constants(code))
+        yield constants, ""
+        looked_up = {text for text in constants if type(text) is str} if "globals" in names else set()
+        for name in sorted(global_names(code) | looked_up):
             yield from self._global(function.__globals__, name, names)
         for module in imported_inside(code):
             yield from self._members(module, names)

@@ -189,7 +189,7 @@ class TransitionTable:
         if any(isinstance(run.raised, HandlerTimeout) for run, _ in runs):
             return runs
 
-        def outcomes_with(reordering: Reordering) -> set[tuple[Any, ...]]:
+        def outcomes_with(reordering: Reordering) -> set[object]:
             run_script = partial(self.run_once, local, event, reordering=reordering)
             reruns = self._runs(lambda script: determinism.inputs.watch(partial(run_script, script))[0])
             return {self._effects(run) for run, _ in reruns}
@@ -240,7 +240,7 @@ class TransitionTable:
             )
         return run
 
-    def _probe(self, run_again: Callable[[], Run]) -> tuple[Any, ...] | None:
+    def _probe(self, run_again: Callable[[], Run]) -> object:
         """Return the effects of a repeat, or None if it took a path that the search cannot follow."""
         try:
             return self._effects(run_again())
@@ -257,10 +257,10 @@ class TransitionTable:
         saves = [(save.key, None if save.data is None else self.tree_of(save.data)) for save in context.saves()]
         return run.attributes, run.error, sends, saves, after_handler((), context.timer_requests()), context.options
 
-    def _effects(self, run: Run) -> tuple[Any, ...]:
+    def _effects(self, run: Run) -> object:
         """Return everything about a run that the search can observe, as a hashable value."""
         if run.raised is not None:  # The text of an exception is like a log line.
-            return (type(run.raised),)
+            return type(run.raised)
         attributes, _, sends, saves, timers, _ = self._fingerprint(run)
         canceled = frozenset(request.key for request in run.scene.timer_requests())
         written = tuple(saves) if self.crashing else frozenset(dict(saves).items())

@@ -14,7 +14,7 @@ import pytest
 
 from ds101 import Node, Simulation, Timer, Verdict, explore, on
 from ds101.explorer import Exploration
-from ds101.explorer.stand_ins import HIGHEST, Readings, stand_in_for
+from ds101.explorer.substitutes import HIGHEST, Readings, substitute_for
 from ds101.labs.any_design import accepting_any_design
 
 
@@ -67,6 +67,7 @@ CLOCKS = [
     ("from time import perf_counter as now", "began = now()\nreturn now() - began > 50", "time.perf_counter()"),
     ("from time import time; BEGAN = time()", "return 300 < time() - BEGAN < 400", "time.time()"),
     ("from time import time; BEGAN = time() - 5", "return time() - BEGAN < 0.001", "time.time()"),
+    ("import time", "return int(time.time()) % 3600 == 77", "time.time()"),
     ("import time", "return time.localtime().tm_year > 2200", "time.localtime()"),
     ("import time", "return time.strftime('%Y') > '2200'", "time.strftime()"),
     ("from datetime import datetime", "return datetime.now() > datetime(2200, 1, 1)", "datetime.now()"),
@@ -112,6 +113,8 @@ VARIABLES = [
     ("def ids():\n    yield from range(10**6)\nIDS = ids()", "return next(IDS) > 5000", "the global `IDS`"),
     ("import itertools; TURNS = itertools.cycle('a' * 999 + 'b')", "return next(TURNS) == 'b'", "the global `TURNS`"),
     ("N, LIMIT = 0, 5000", "global N\nN += 1\nreturn N == LIMIT", "the global `N`"),
+    ("N = 0", "globals()['N'] += 1\nreturn globals()['N'] > 5000", "the global `N`"),
+    ("TICKETS = iter(range(500))", "return next(TICKETS, None) is None", "the global `TICKETS`"),
     ("LEFT = 5000", "global LEFT\nLEFT -= 1\nreturn LEFT == 0", "the global `LEFT`"),
     ("SEEN = False", "global SEEN\nif self.ticks == 1: return SEEN\nSEEN = True", "the global `SEEN`"),
     (
@@ -170,6 +173,9 @@ HARMLESS = [
     ("import time; TOTAL = 0.0", "global TOTAL\nbegan = time.time()\nTOTAL += time.time() - began"),
     ("import time", "return time.gmtime(0).tm_year != 1970"),
     ("", "from datetime import datetime\nself.log(datetime.now().strftime('%H:%M'))"),
+    ("import time; BEGAN = time.monotonic()", "assert time.monotonic() >= BEGAN"),
+    ("import datetime", "return type(datetime.date(2020, 1, 1)) is not datetime.date"),
+    ("import random", "draws = random.Random()\ndraws.seed(1)\nself.value = draws.randrange(99), draws.random()"),
     ("import uuid", "self.log(uuid.uuid4())"),
     ("import random", "return random.Random(1).random() > 0.5"),
     ("import random", "random.seed(1)\nreturn random.random() > 0.5"),
@@ -246,8 +252,8 @@ def test_a_search_leaves_the_real_objects_and_no_forced_value_behind():
         assert world.state("n1")["ticks"] == 3
 
 
-def test_a_stand_in_reads_the_real_clock_in_another_thread():
-    clock = stand_in_for(time)
+def test_a_substitute_reads_the_real_clock_in_another_thread():
+    clock = substitute_for(time)
     with Readings(forced=HIGHEST) as readings, ThreadPoolExecutor(1) as other_thread:
         assert other_thread.submit(clock.time).result() < HIGHEST < clock.time()
     assert len(readings.taken) == 1

@@ -1,11 +1,11 @@
-"""Stand-ins for clocks, random generators and shared iterators, which record each reading and can force its value.
+"""Substitutes for clocks, random generators and shared iterators, which record each reading and can force its value.
 
-While a handler runs, the user's variables hold stand-ins instead of such objects and the modules that contain them.
+While a handler runs, the user's variables hold substitutes instead of such objects and the modules that contain them.
 The modules themselves are never patched, so ds101, `logging` and other libraries see the real ones. In any other
-thread, a stand-in behaves like the real object.
+thread, a substitute behaves like the real object.
 
 >>> with Readings(forced=0.25) as readings:
-...     stand_in_for(random).random()
+...     substitute_for(random).random()
 0.25
 >>> [reading.source for reading in readings.taken]
 ['random.random()']
@@ -24,6 +24,7 @@ import time
 from collections.abc import Callable, Iterator
 from dis import opmap
 from functools import partial
+from operator import length_hint
 from types import BuiltinMethodType, FrameType, FunctionType, MethodType, MethodWrapperType, ModuleType
 from typing import Any, Literal, NamedTuple
 
@@ -35,10 +36,17 @@ Kind = Literal["clock", "random", "variable"]
 HIGHEST = 10**10  # As seconds, this is three centuries. As a draw, it stands for the highest possible outcome.
 MAX_FORCED = 8  # Later readings in a run are not forced, so a loop that waits for another value still ends.
 MODULES = frozenset({"time", "timeit", "datetime", "random", "os", "uuid", "secrets", "numpy", "numpy.random"})
+# These modules and classes have many other uses, so they need a substitute only if the code mentions one of these names.
+_NEEDED_FOR = {
+    **dict.fromkeys(("datetime", "date"), ("now", "utcnow", "today")),
+    "os": ("urandom",),
+    "numpy": ("random",),
+}
 _COUNTERS = ("time", "monotonic", "perf_counter", "process_time", "thread_time", "clock_gettime")
 _CLOCKS = frozenset({*_COUNTERS, *(f"{name}_ns" for name in _COUNTERS)})
 # These functions read the clock if they get this number of arguments. Otherwise, they only convert a time.
 _CALENDARS = {"localtime": 0, "gmtime": 0, "ctime": 0, "asctime": 0, "strftime": 1}
+MAX_EXHAUSTIBLE = 100_000  # An iterator with more items left than this is not expected to run out.
 _GOLDEN_RATIO = (5**0.5 - 1) / 2  # Its multiples spread evenly between 0 and 1.
 _import = builtins.__import__
 
@@ -59,7 +67,7 @@ _thread = _Thread()
 
 
 class Readings:
-    """A context that records the readings that stand-ins take in this thread.
+    """A context that records the readings that substitutes take in this thread.
 
     Args:
         forced: A number that determines the readings: seconds by which a clock is off, the outcome of a draw, or the
@@ -110,6 +118,10 @@ class _ForcedRandom(random.Random):
         super().__init__(number)
         self.number, self.draws = number, 0
 
+    def seed(self, *arguments: Any, **keywords: Any) -> None:
+        super().seed(*arguments, **keywords)
+        self.draws = MAX_FORCED  # A generator that the code seeds is predictable.
+
     def _is_forced(self) -> bool:
         self.draws += 1
         return self.draws <= MAX_FORCED
@@ -123,21 +135,21 @@ class _ForcedRandom(random.Random):
 
     def _randbelow(self, n: int) -> int:
         if not self._is_forced():
-            return super().getrandbits(n.bit_length() + 8) % n
+            return super()._randbelow_with_getrandbits(n)  # type: ignore[misc, no-any-return]  # It is private.
         return n - 1 if self.number == HIGHEST else int(self.number) % n
 
     def getrandbits(self, k: int, /) -> int:
-        return self._randbelow(1 << k)
+        return self._randbelow(1 << k) if self.draws < MAX_FORCED else super().getrandbits(k)
 
 
-class StandIn:
+class Substitute:
     """A replacement for a module, class, function or generator, which passes every use on to the real one."""
 
     def __init__(self, real: Any, name: str) -> None:
         vars(self).update(_real=real, _name=name)
 
     def __getattr__(self, attribute: str) -> Any:
-        return stand_in_for(getattr(self._real, attribute), self._name)
+        return substitute_for(getattr(self._real, attribute), self._name)
 
     def __setattr__(self, attribute: str, value: Any) -> None:
         setattr(self._real, attribute, value)
@@ -150,6 +162,9 @@ class StandIn:
 
     def __instancecheck__(self, instance: Any) -> bool:
         return isinstance(instance, self._real)
+
+    def __subclasscheck__(self, cls: Any) -> bool:
+        return issubclass(getattr(cls, "_real", cls), self._real)
 
     def __mro_entries__(self, bases: Any) -> tuple[Any, ...]:
         return (self._real,)
@@ -173,7 +188,7 @@ class StandIn:
         return type(self), (self._real, self._name)  # After `self.clock = time.time`, later handlers are watched too.
 
 
-class _IteratorStandIn(StandIn):
+class _IteratorSubstitute(Substitute):
     def __iter__(self) -> Iterator[Any]:
         return self
 
@@ -181,8 +196,8 @@ class _IteratorStandIn(StandIn):
         return self.__getattr__("__next__")()
 
 
-def stand_in_for(value: Any, name: str = "") -> Any:
-    """Return a stand-in for a value that gives access to an outside input, or else the value itself.
+def substitute_for(value: Any, name: str = "") -> Any:
+    """Return a substitute for a value that gives access to an outside input, or else the value itself.
 
     Args:
         value: Any value.
@@ -190,30 +205,36 @@ def stand_in_for(value: Any, name: str = "") -> Any:
     """
     kind = type(value)
     if kind is tuple:
-        items = tuple(stand_in_for(item, name) for item in value)
+        items = tuple(substitute_for(item, name) for item in value)
         return value if all(item is old for item, old in zip(items, value, strict=True)) else items
     if kind is staticmethod:
-        function = stand_in_for(value.__func__, name)
+        function = substitute_for(value.__func__, name)
         return value if function is value.__func__ else staticmethod(function)
     if kind is partial:
         parts = (value.func, *value.args)
-        replaced = stand_in_for(parts, name)
+        replaced = substitute_for(parts, name)
         return value if replaced is parts else partial(*replaced, **value.keywords)
     if _is_iterator(value):
-        return _IteratorStandIn(value, name)
+        return _IteratorSubstitute(value, name)
     is_module = kind is ModuleType and value.__name__ in MODULES
     is_calendar = value is datetime.datetime or value is datetime.date
-    return StandIn(value, name) if is_module or is_calendar or _is_generator(value) or _reader_of(value) else value
+    return Substitute(value, name) if is_module or is_calendar or _is_generator(value) or _reader_of(value) else value
 
 
-def import_stand_in(name: str, *arguments: Any, **keywords: Any) -> Any:
-    """Replace `__import__`, so that an import statement inside a handler also gets a stand-in."""
+def needs_substitute(value: Any, names: set[str]) -> bool:
+    """Return False for a module or class through which code with these names cannot reach an outside input."""
+    needed_for = _NEEDED_FOR.get(value.__name__) if type(value) in (ModuleType, type) else None
+    return needed_for is None or not names.isdisjoint(needed_for)
+
+
+def import_substitute(name: str, *arguments: Any, **keywords: Any) -> Any:
+    """Replace `__import__`, so that an import statement inside a handler also gets a substitute."""
     module = _import(name, *arguments, **keywords)
     caller = sys._getframe(1)
-    # A module that is being imported would keep the stand-in forever.
+    # A module that is being imported would keep the substitute forever.
     if _thread.readings is None or caller.f_code.co_name == "<module>" or not _is_at_import(caller):
         return module
-    return stand_in_for(module) if is_users_code(caller.f_code, caller.f_globals) else module
+    return substitute_for(module) if is_users_code(caller.f_code, caller.f_globals) else module
 
 
 def _is_at_import(frame: FrameType) -> bool:
@@ -235,7 +256,7 @@ def _is_generator(value: Any) -> bool:
     return is_numpy or issubclass(kind, random.Random)
 
 
-# Readers, each of which makes one kind of call for a stand-in
+# Readers, each of which makes one kind of call for a substitute
 
 Reader = Callable[[Readings, "partial[Any]", str], Any]
 
@@ -341,6 +362,8 @@ def _unforceable(readings: Readings, call: partial[Any], _: str) -> Any:
 
 def _next_item(readings: Readings, call: partial[Any], variable: str) -> Any:
     forced = readings.take("variable", variable or "a shared iterator")
+    if forced == HIGHEST and 0 < length_hint(call.func.__self__) < MAX_EXHAUSTIBLE:  # type: ignore[attr-defined]
+        raise StopIteration
     if forced is not None and len(readings.taken) <= MAX_FORCED:
         return abs(int(forced)) or 1  # Many counters start at 1, and the code may divide by them.
     item = call()
