@@ -15,6 +15,7 @@ r"""Checks on histories, states and traces. Each check has a statement, a functi
 - messages.py            limits on the number of messages
 - jepsen.py, edn.py      Jepsen's histories in EDN or JSON, and the logs of its etcd tests
 - history_formats.py, input_limits.py, recording.py   parsing of a file into events, and of events into operations
+- event_times.py         the times of those events, and their agreement with the order of the lines
 - history_file.py, initial_value.py, history_notes.py, judge_command.py   `ds101 judge`: its checks, notes and output
 
 The algorithms behind the checks:
@@ -22,6 +23,7 @@ The algorithms behind the checks:
 - search_operations.py, unknown.py   preparation of a history for the search, including unknown replies
 - tabulated.py, product.py           a model as a transition table, and the product of the models of all keys
 - event_list.py, search.py, budget.py      the search for an order that a model allows, and its resource limits
+- value_sources.py, impossible_reads.py   reads of values that cannot have existed, which need no search
 - first_violation.py, explain_history.py   the first operation that cannot be placed, and its explanation
 - reads_from.py, causality.py        the write that each read observed, and cycles in the resulting causal order
 - explain_cycle.py                   a step-by-step explanation of such a cycle

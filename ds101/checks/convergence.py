@@ -3,20 +3,23 @@
 >>> converged({"n1": {"x": 1}, "n2": {"x": 1}, "n3": {"x": 2}}).headline
 "n1 and n2 hold {'x': 1}; n3 holds {'x': 2}."
 >>> seen = [(1.0, {"n1": 1, "n2": 2}), (1.4, {"n1": 2, "n2": 2}), (2.0, {"n1": 2, "n2": 2})]
->>> converges(seen, healed=1.0, within=0.5)
-<holds: All nodes converge within the time limit after the network heals, and stay in agreement. (after 0.4 s)>
+>>> converges(seen, healed=1.0, within=0.5).headline
+'after 0.4 s, in 2 samples'
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import pairwise
 from typing import Any
 
+from ds101.checks.budget import check_bound
 from ds101.checks.fields import format_value
-from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
+from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
 from ds101.checks.values import same
 from ds101.draw.text_format import counted, join_names
 from ds101.draw.timeline import clock
+from ds101.errors import Mistake
 from ds101.trace import Trace, by_number
 from ds101.units import Seconds
 
@@ -33,7 +36,11 @@ def converged(values: Mapping[str, Any]) -> CheckResult:
 
     Returns:
         The result, which is inconclusive if there are fewer than two nodes.
+
+    Raises:
+        Mistake: If the values are not a mapping.
     """
+    _check_values(values)
     if len(values) < 2:
         return inconclusive(f"There {'is' if values else 'are'} only {counted(len(values), 'node')} to compare.")
     groups = _groups(values)
@@ -46,18 +53,35 @@ def converged(values: Mapping[str, Any]) -> CheckResult:
     hint="What makes a node retry after the network has healed, and how long does it wait?",
     denial="Convergence is violated: the nodes did not reach lasting agreement within the time limit.",
 )
-def converges(samples: Sequence[tuple[Seconds, Mapping[str, Any]]], healed: Seconds, within: Seconds) -> CheckResult:
+def converges(
+    samples: Sequence[tuple[Seconds, Mapping[str, Any]]], healed: Seconds | None, within: Seconds
+) -> CheckResult:
     """All nodes converge within the time limit after the network heals, and stay in agreement.
 
     Args:
         samples: Pairs of a time and each node's value at that time, in chronological order.
-        healed: The time at which the network healed. See `healed_at`.
+        healed: The time at which the network healed, or None if that is unknown. See `healed_at`.
         within: The time limit, in seconds.
 
     Returns:
         The result. If it holds, the evidence is the number of seconds that convergence took. It is inconclusive if the
-        samples end too early.
+        samples end too early, or if none of them has two nodes to compare once the nodes agree.
+
+    Raises:
+        Mistake: If a time is not a number, or the samples are not in chronological order.
     """
+    if healed is None:
+        return inconclusive("The network is not known to have healed, so the time limit never began.")
+    check_bound("healed", healed)
+    check_bound("within", within)
+    samples = list(samples)
+    for (earlier, _), (at, _) in pairwise(samples):
+        if at < earlier:
+            raise Mistake(
+                f"The sample at {clock(at)} s follows the one at {clock(earlier)} s. Sort the samples by time."
+            )
+    for _, values in samples:
+        _check_values(values)
     later = [(at, values) for at, values in samples if at >= healed]
     if not later:
         return inconclusive(f"There are no samples after the network healed at {clock(healed)} s.")
@@ -65,8 +89,10 @@ def converges(samples: Sequence[tuple[Seconds, Mapping[str, Any]]], healed: Seco
     first = differing[-1] + 1 if differing else 0
     last_seen = later[-1][0] - healed
     if first < len(later) and later[first][0] - healed <= within:
+        if all(len(values) < 2 for _, values in later[first:]):
+            return nothing_checked(f"no sample from {clock(later[first][0])} s on has two nodes to compare")
         duration = later[first][0] - healed
-        return holds(f"after {clock(duration)} s", duration)
+        return holds(f"after {clock(duration)} s, in {counted(len(later) - first, 'sample')}", duration)
     if last_seen < within:
         return inconclusive(
             f"The samples cover only {clock(last_seen)} s after healing, but the time limit is {clock(within)} s."
@@ -99,6 +125,11 @@ def healed_at(trace: Trace) -> Seconds | None:
             active = set() if ended is None else active - {ended}
             healed = event.at
     return None if active else healed
+
+
+def _check_values(values: object) -> None:
+    if not isinstance(values, Mapping):
+        raise Mistake(f"Expected each node's value by name, such as {{'n1': 1, 'n2': 1}}, not {format_value(values)}.")
 
 
 def _groups(values: Mapping[str, Any]) -> list[tuple[Any, list[str]]]:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import accumulate
 
 from ds101.checks.fields import format_key
-from ds101.checks.first_violation import FirstViolation, find_first_violation
+from ds101.checks.first_violation import FirstViolation, find_first_violation, violation_at
+from ds101.checks.impossible_reads import ImpossibleRead
 from ds101.checks.model import Model
 from ds101.checks.result import CheckResult, broken
 from ds101.checks.search import Search
@@ -15,18 +17,39 @@ from ds101.draw.picture import Picture
 from ds101.draw.text_format import truncate
 from ds101.draw.timeline import Bar, clock, timeline
 from ds101.history import Operation
+from ds101.verdict import Verdict
 
 MAX_PRECEDING = 5  # The number of placed operations to show before the violation.
 MAX_CONCURRENT = 4  # The number of unplaced operations to show that were concurrent with it.
+QUICK_STEPS = 2_000  # A history that the search refutes within these limits is worth a bisection.
+QUICK_BYTES = 64_000_000
 
 
 def explain_no_order(search: Search, model: Model, key: Hashable, *, real_time: bool = True) -> CheckResult:
     """Return the result for a search that found no valid order. Its evidence is a `FirstViolation`."""
     violation = find_first_violation(search.items, model, key, real_time=real_time)
+    return _explain(violation, search.items, model, real_time=real_time)
+
+
+def explain_impossible_read(read: ImpossibleRead, search: Search, model: Model, *, real_time: bool) -> CheckResult:
+    """Return the result for a read of a value that cannot have existed. Its evidence is a `FirstViolation`."""
+    if real_time and search.run(QUICK_STEPS, QUICK_BYTES) is Verdict.BROKEN:
+        violation = find_first_violation(search.items, model, read.key, real_time=True)  # It may be an earlier one.
+    else:
+        violation = violation_at(read.item, search.items, model, read.key, real_time=real_time)
+    result = _explain(violation, search.items, model, real_time=real_time, cause=read.explanation)
+    # A refusal that returns after the read becomes the first violation, although the read is what exposes it.
+    is_earlier = (violation.operation.ended or 0.0) < read.item.ended
+    return result if is_earlier else replace(result, hint=read.hint)
+
+
+def _explain(
+    violation: FirstViolation, items: Sequence[Item], model: Model, *, real_time: bool, cause: str = ""
+) -> CheckResult:
     shown = _positions_to_show(violation)
-    concurrent = _concurrent_operations(search.items, violation, shown) if real_time else []
+    concurrent = _concurrent_operations(items, violation, shown) if real_time else []
     return broken(
-        _headline(violation, model, real_time=real_time),
+        _headline(violation, model, cause, real_time=real_time),
         _steps(violation, model, shown),
         violation,
         lambda in_page: _picture(violation, model, shown, concurrent, real_time=real_time, in_page=in_page),
@@ -43,8 +66,9 @@ def _positions_to_show(violation: FirstViolation) -> list[int]:
     return sorted(positions)
 
 
-def _headline(violation: FirstViolation, model: Model, *, real_time: bool) -> str:
+def _headline(violation: FirstViolation, model: Model, cause: str, *, real_time: bool) -> str:
     prefix = f"{format_key(violation.key)}: " if violation.key is not None else ""
+    prefix += f"{cause} " if cause else ""
     caveat = "" if violation.exact else "The first violation is at or before this point: "
     operation, reason = format_operation(violation.operation, model), _reason(violation, model, real_time=real_time)
     return f"{prefix}{caveat}{operation} cannot be placed in any valid order. {reason}"

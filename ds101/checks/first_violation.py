@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from ds101.checks.model import REFUSED, Model
@@ -44,12 +45,7 @@ class FirstViolation:
 
 def find_first_violation(items: Sequence[Item], model: Model, key: Hashable, *, real_time: bool) -> FirstViolation:
     """Bisect a history that is known to have no valid order, to find the first return that makes it invalid."""
-
-    def run_search(prefix: Sequence[Item]) -> Search:
-        search = Search(prefix, model, program_order_predecessors(prefix, ties_only=real_time), real_time=real_time)
-        search.run(MAX_STEPS, MAX_MEGABYTES * 1_000_000)
-        return search
-
+    run_search = partial(_search, model=model, real_time=real_time)
     low, high, exact = 0, sum(item.completed for item in items), True
     valid = run_search(until(items, 0, model))
     while high - low > 1:
@@ -65,7 +61,30 @@ def find_first_violation(items: Sequence[Item], model: Model, key: Hashable, *, 
                 exact = False
     returns = sorted((item.ended, index) for index, item in enumerate(items) if item.completed)
     culprit = items[returns[high - 1][1]]
-    without = run_search([item for item in valid.items if item.operation is not culprit.operation])
+    return _violation(culprit, valid, model, key, exact=exact, real_time=real_time)
+
+
+def violation_at(
+    culprit: Item, items: Sequence[Item], model: Model, key: Hashable, *, real_time: bool
+) -> FirstViolation:
+    """Describe an operation that is known to fit in no order, without the searches that a bisection would take."""
+    valid = _search(until(items, sum(item.ended < culprit.ended for item in items), model), model, real_time)
+    is_first = valid.verdict is Verdict.HOLDS
+    if not is_first:
+        valid = _search([], model, real_time)
+    return _violation(culprit, valid, model, key, exact=is_first, real_time=real_time)
+
+
+def _search(items: Sequence[Item], model: Model, real_time: bool) -> Search:
+    search = Search(items, model, program_order_predecessors(items, ties_only=real_time), real_time=real_time)
+    search.run(MAX_STEPS, MAX_MEGABYTES * 1_000_000)
+    return search
+
+
+def _violation(
+    culprit: Item, valid: Search, model: Model, key: Hashable, *, exact: bool, real_time: bool
+) -> FirstViolation:
+    without = _search([item for item in valid.items if item.operation is not culprit.operation], model, real_time)
     if without.verdict is Verdict.HOLDS:  # An order that omits the culprit entirely is easier to read.
         valid = without
     placed = [valid.items[index] for index in valid.placed]

@@ -75,7 +75,8 @@ def judge(
         checked or looks unusual.
 
     Raises:
-        Mistake: If an option does not apply to the model, or the file is unreadable, malformed or too large.
+        Mistake: If an option does not apply to the model, the file is unreadable, malformed or too large, or its times
+            contradict the order of its lines.
     """
     if model not in (*MODELS, TRANSACTION):
         raise Mistake(f"There is no model {format_value(model)}. Use one of: {', '.join([*MODELS, TRANSACTION])}.")
@@ -90,17 +91,18 @@ def judge(
         check_failed_cas=check_failed_cas,
         transactions=model == TRANSACTION,
     )
-    recording = _read(path, conventions)
+    recording, limits = _read(path, conventions), budget or Budget()
     if model == TRANSACTION:
-        result = _check_transactions(recording, level, session, initial, budget or Budget())
+        result = _confirmed(recording, lambda it: _check_transactions(it, level, session, initial, limits))
         notes = [result.note] if result.note else []
     else:
-        result = _check_operations(recording, model, initial, budget or Budget())
-        notes = list(operation_notes(recording, result.verdict, model))
+        specification = _model(recording, model, initial)
+        result = _confirmed(recording, lambda it: _check_operations(it, specification, limits))
+        notes = list(operation_notes(recording, result, specification))
     if not any(operation.outcome == "ok" for operation in recording.operations):
         count = counted(len(recording.operations), "operation")
         result = _inconclusive(result, f"Nothing was checked: the history has {count}, and none completed with :ok.")
-    return replace(result, note="\n".join([*notes, *file_notes(recording, result.verdict)]))
+    return replace(result, note="\n".join([*notes, *file_notes(recording)]))
 
 
 def witness_lines(result: CheckResult, model: str) -> Iterator[str]:
@@ -130,6 +132,19 @@ def _read(path: Path, conventions: Conventions) -> Recording:
     return Recording(Source(text), conventions)
 
 
+def _confirmed(recording: Recording, check: Callable[[Recording], CheckResult]) -> CheckResult:
+    """Check the events in the order of the lines, and confirm the verdict in any other order that the file suggests."""
+    others = [(contradiction, recording.sorted_by(contradiction.field)) for contradiction in recording.contradictions]
+    result = check(recording)
+    for contradiction, reordered in others if result.verdict is not Verdict.INCONCLUSIVE else ():
+        other = check(reordered)
+        if other.verdict is Verdict.INCONCLUSIVE:
+            return other
+        if other.verdict is not result.verdict:
+            raise contradiction.error(recording.source.text)
+    return result
+
+
 def _inconclusive(result: CheckResult, headline: str) -> CheckResult:
     return CheckResult(Verdict.INCONCLUSIVE, headline, sentence=result.sentence)
 
@@ -156,7 +171,8 @@ def _check_transactions(
     )
 
 
-def _check_operations(recording: Recording, name: str, initial: str | None, budget: Budget) -> CheckResult:
+def _model(recording: Recording, name: str, initial: str | None) -> MappedModel:
+    """Return the model with this name, and raise `Mistake` if it does not fit the history or the initial value."""
     model = MODELS[name]()
     names = [operation_name for method in model.READERS for operation_name in _names(getattr(model, method))]
     _validate(recording, lambda request: _operation_problem(request, name, names))
@@ -166,6 +182,10 @@ def _check_operations(recording: Recording, name: str, initial: str | None, budg
         if name == "counter" and not _is_number(value):
             raise Mistake(f"--initial must be a number for a counter, not {format_value(value)}.")
         model = replace(model, initial=value)  # type: ignore[call-arg]
+    return model
+
+
+def _check_operations(recording: Recording, model: MappedModel, budget: Budget) -> CheckResult:
     operations = recording.operations
     completed = [operation for operation in operations if operation.outcome == "ok"]
     if any(operation.reply is not UNKNOWN for operation in completed):

@@ -11,6 +11,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +32,7 @@ _LOG_EVENT = re.compile(
     r'(?<!\S)(?!\S*?:type\s)(?P<process>"[^"\r\n]*+"|\S++)[ \t]++:(?P<type>invoke|ok|fail|info)[ \t]++:(?P<f>\S++)'
 )
 _POSSIBLE_EVENT = re.compile(r"(?<!\S)(?:\d++\s++(?::|(?:invoke|ok|fail|info)\b)|:(?:invoke|ok|fail|info)(?![\w-]))")
+_LOG_TIME = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d++)?(?:Z|[+-]\d\d:?\d\d)?")
 _EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}"
 
 
@@ -109,6 +112,9 @@ def _log_event(match: re.Match[str]) -> dict[str, Any]:
     event = {"process": process, "type": match["type"], "f": match["f"], "value": None}
     if is_nemesis(process):
         return event  # Its value is often free text.
+    if logged := _LOG_TIME.search(match.string, 0, match.start()):
+        with suppress(ValueError):
+            event["time"] = datetime.fromisoformat(logged[0])
     event["value"], rest = _first_value(match.string[match.end() :])
     if rest and event["type"] in ("invoke", "ok"):
         raise InputError(f"Unexpected {format_value(rest)} after the value. Put strings in double quotes.", 0)

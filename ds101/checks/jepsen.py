@@ -17,6 +17,7 @@ Process 0 becomes the client `p0`. Without `:time` (in nanoseconds), events are 
 from __future__ import annotations
 
 import math
+import warnings
 from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from pathlib import Path
@@ -53,10 +54,16 @@ def parse(text: str, *, keyed: bool = False, check_nil_reads: bool = False, chec
         check_failed_cas: Whether to treat a compare-and-set that fails without an error as a value mismatch.
 
     Raises:
-        Mistake: If an event is malformed or contradicts an earlier one. The message names the line.
+        Mistake: If an event is malformed or contradicts an earlier one, or the times contradict the order of the
+            lines. The message names the line. If they differ no more than a test's threads can explain, the order of
+            the lines is used, with a warning.
     """
     conventions = Conventions(keyed=keyed, check_nil_reads=check_nil_reads, check_failed_cas=check_failed_cas)
-    return History(Recording(Source(text), conventions).operations)
+    recording = Recording(Source(text), conventions)
+    for contradiction in recording.contradictions:
+        advice = "The order of the lines is used. `ds101 judge` checks whether that affects the verdict."
+        warnings.warn(f"{contradiction.describe(recording.source.text)} {advice}", stacklevel=2)
+    return History(recording.operations)
 
 
 def write(history: Iterable[Operation], path: str | Path, model: Model) -> None:

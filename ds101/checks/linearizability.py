@@ -17,13 +17,14 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
 
-from ds101.checks.budget import Budget
-from ds101.checks.explain_history import explain_no_order, witness_picture
+from ds101.checks.budget import Budget, check_budget
+from ds101.checks.explain_history import explain_impossible_read, explain_no_order, witness_picture
+from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.model import Model
 from ds101.checks.product import ProductModel
 from ds101.checks.result import CheckResult, check, holds, inconclusive
 from ds101.checks.search import Search
-from ds101.checks.search_operations import by_key, items_of, program_order_predecessors
+from ds101.checks.search_operations import by_key, items_of, operations_of, program_order_predecessors, summary
 from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.verdict import Verdict
@@ -60,11 +61,15 @@ def linearizable(history: Iterable[Operation], model: Model, budget: Budget = DE
     Raises:
         Mistake: If the model does not recognize an operation.
     """
-    keys = by_key(items_of(history, model), model)
+    check_budget(budget)
+    operations = operations_of(history)
+    keys = by_key(items_of(operations, model), model)
     searches = {
         key: Search(items, model, program_order_predecessors(items, ties_only=True), real_time=True)
         for key, items in sorted(keys.items(), key=lambda pair: len(pair[1]))
     }
+    if read := find_impossible_read(operations, keys, model, real_time=True):
+        return explain_impossible_read(read, searches[read.key], model, real_time=True)
     culprit = run_in_rounds(list(searches.values()), budget)
     return _combined_result(searches, culprit, model)
 
@@ -92,7 +97,7 @@ def run_in_rounds(searches: Sequence[Search], budget: Budget) -> Search | None:
 
 def _combined_result(searches: dict[Hashable, Search], culprit: Search | None, model: Model) -> CheckResult:
     steps = sum(search.steps for search in searches.values())
-    operations = sum(len(search.items) for search in searches.values())
+    items = [item for search in searches.values() for item in search.items]
     if culprit is not None:
         key = next(key for key, search in searches.items() if search is culprit)
         return explain_no_order(culprit, model, key)
@@ -103,10 +108,10 @@ def _combined_result(searches: dict[Hashable, Search], culprit: Search | None, m
         several = len(searches) > 1
         keys = f" on {counted(len(searches), 'key')}" if len(searches) > 1 else ""
         return holds(
-            f"{counted(operations, 'operation')}{keys}, {counted(steps, 'step')}",
+            f"{summary(items)}{keys}, {counted(steps, 'step')}",
             evidence=witness,
             draw=(lambda in_page: witness_picture(orders, ProductModel(model) if several else model, in_page=in_page))
-            if operations <= MAX_DRAWN_OPERATIONS
+            if len(items) <= MAX_DRAWN_OPERATIONS
             else None,
         )
     key, search = undecided[0]

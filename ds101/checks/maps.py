@@ -15,7 +15,7 @@ from ds101.checks.message_mapping import MappedModel, Reader, RequestTypes, keye
 from ds101.checks.model import ANY, DEPENDS, REFUSED, SAME, Effect
 from ds101.checks.registers import READ, Cas, Read, Write, cas_of, write_of
 from ds101.checks.unknown import UNKNOWN
-from ds101.checks.values import FrozenMap, hashable
+from ds101.checks.values import FrozenMap
 from ds101.errors import Mistake
 
 
@@ -66,7 +66,8 @@ class Map(MappedModel):
     }
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "initial", _pairs(hashable(self.initial)))
+        super().__post_init__()
+        object.__setattr__(self, "initial", _pairs(self.initial))
 
     def key(self, request: Any) -> Hashable:
         """Return the request's key, or None if snapshots require checking all keys together."""

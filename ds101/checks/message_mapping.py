@@ -20,7 +20,7 @@ ModelCall(request=Read(key=None), reply=3)
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any, ClassVar
 
 from ds101.checks.fields import KEY, Named, arguments_of, hashable, key_of, label_text
@@ -28,6 +28,7 @@ from ds101.checks.model import Model, ModelCall
 from ds101.checks.unknown import UNKNOWN
 from ds101.errors import Mistake
 from ds101.history import Operation
+from ds101.model.messages import with_subclasses
 
 RequestTypes = type | str | tuple[type | str, ...]  # Message classes, or the names of `Named` requests.
 Meaning = Callable[[Any, Any], tuple[Any, Any] | None]
@@ -55,6 +56,24 @@ class MappedModel(Model):
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "initial", hashable(self.initial))
+        for option in (*self.READERS, "ignored", "refused"):
+            _check_types(option, getattr(self, option))
+        if self.meaning is None:
+            self._check_key_field()
+        elif not callable(self.meaning):
+            raise Mistake(f"meaning={self.meaning!r} is not valid. Pass a function of a request and its reply.")
+
+    def _check_key_field(self) -> None:
+        """Raise `Mistake` if no request has the key field that was asked for, because all keys would be merged."""
+        kinds = _flattened(tuple(getattr(self, method) for method in self.READERS))
+        # A base class stands for its subclasses, which may add the field.
+        classes = [cls for kind in kinds if isinstance(kind, type) for cls in with_subclasses(kind)]
+        names = sorted({field.name for cls in classes if is_dataclass(cls) for field in fields(cls)})
+        if classes and self.key_field and self.key_field not in (KEY, *names):
+            raise Mistake(
+                f"key_field={self.key_field!r} is not a field of any request. "
+                f"The fields are: {', '.join(names) or 'none'}. Check the spelling, or leave key_field out."
+            )
 
     def key(self, request: Any) -> Hashable:
         """Return the request's key. Each key is an independent object."""
@@ -108,6 +127,24 @@ def keyed(make: Callable[[Hashable], Any], read_reply: Callable[[Any, str], Any]
 def _strict_call(request: Any, reply: Any) -> ModelCall:
     # The reply to a compare-and-set or a lock request is a success flag, which the models test with `is`.
     return ModelCall(hashable(request), reply if getattr(request, "succeeds", False) else hashable(reply))
+
+
+def _flattened(kinds: Any) -> list[Any]:
+    return [kind for part in kinds for kind in _flattened(part)] if isinstance(kinds, tuple) else [kinds]
+
+
+def _check_types(option: str, kinds: Any) -> None:
+    """Raise `Mistake` unless an option holds classes or, for requests, the names of `Named` operations."""
+    for kind in _flattened(kinds):
+        if isinstance(kind, str) and option != "refused":
+            continue
+        try:
+            isinstance(None, kind)
+        except TypeError:
+            raise Mistake(
+                f"{option}={kinds!r} is not valid. Pass the message class itself, such as {option}=MyMessage, "
+                "or a tuple of classes."
+            ) from None
 
 
 def _is_a(request: Any, kind: RequestTypes) -> bool:

@@ -11,11 +11,16 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
-from typing import Literal
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Literal, get_args
 
-from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
+from ds101.checks.budget import check_bound
+from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
 from ds101.draw.text_format import counted, plural
+from ds101.errors import Mistake
+from ds101.model.known_names import type_name
+from ds101.model.messages import Timer, with_subclasses
 from ds101.trace import Event, Trace
 
 Per = Literal["run", "node", "operation", "operation on average"]
@@ -46,16 +51,20 @@ def within_budget(
 
     Returns:
         The result, with the counts as its evidence. It is inconclusive if the trace is truncated and the remainder is
-        within the budget, or if the limit is per operation and there were no operations.
+        within the budget, if the limit is per operation and there were no operations, if the trace is empty, or if
+        the chosen types occur only in messages that do not count.
+
+    Raises:
+        Mistake: If `per` or one of the types does not exist, or the limit is not a number.
     """
-    names = None if types is None else {kind if isinstance(kind, str) else kind.__name__ for kind in types}
-    sent = [
-        event
-        for event in trace
-        if event.kind == "send"
-        and (names is None or event.type in names)
-        and (clients or not ("." in event.src or "." in event.dst))
-    ]
+    check_bound("at_most", at_most)
+    if per not in get_args(Per):
+        raise Mistake(f"per={per!r} is not valid. Use one of: {', '.join(map(repr, get_args(Per)))}.")
+    if not all(isinstance(event, Event) for event in trace):
+        raise Mistake("within_budget counts the messages in a trace. Pass `world.trace`.")
+    names = None if types is None else _type_names(types, trace)
+    matching = [event for event in trace if event.kind == "send" and (names is None or event.type in names)]
+    sent = [event for event in matching if clients or not ("." in event.src or "." in event.dst)]
     counts = _counts(trace, sent, per)
     if counts is None:
         return inconclusive("No operation was invoked, so messages cannot be counted per operation.")
@@ -71,8 +80,25 @@ def within_budget(
         return inconclusive(
             f"The trace is truncated, with {counted(trace.cut, 'event')} missing. The rest is within the budget."
         )
+    if not trace:
+        return nothing_checked("the trace has no events")
+    if names is not None and matching and not sent:
+        return nothing_checked("all messages of these types went to or came from clients. Count them with clients=True")
     bound = "at most " if per in ("node", "operation") else ""
     return holds(f"{bound}{_messages(highest)} {_scope('', per)}; the limit is {_number(at_most)}", dict(counts))
+
+
+def _type_names(types: Collection[str | type], trace: Trace) -> set[str]:
+    """Return the names of the message types, which may also be given as a single class or string."""
+    kinds = list(types) if isinstance(types, Iterable) and not isinstance(types, str) else [types]
+    if not kinds:
+        raise Mistake("types is empty, so no message would count. Leave it out to count all types.")
+    timers = {timer.__name__ for timer in with_subclasses(Timer)}
+    sent = {event.type for event in trace if event.kind == "send"}
+    known = sent | (set(trace.known.types) - timers)
+    for kind in kinds:
+        replace(trace.known, occurred=tuple(sent)).check_exact_type(kind)
+    return {type_name(kind, known, timers=False) for kind in kinds}
 
 
 def _counts(trace: Trace, sent: Sequence[Event], per: Per) -> Mapping[str, float] | None:

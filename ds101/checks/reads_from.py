@@ -6,14 +6,16 @@ The match is unique only if no value is written to the same key twice. Otherwise
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ds101.checks.fields import format_key, format_value
+from ds101.checks.impossible_reads import HINTS, find_impossible_read
 from ds101.checks.maps import Delete, Map
 from ds101.checks.model import Model
 from ds101.checks.registers import Cas, Read, Write
-from ds101.checks.search_operations import Item, items_of
+from ds101.checks.result import CheckResult, broken
+from ds101.checks.search_operations import Item, by_key, items_of, operations_of
 from ds101.errors import Mistake
 from ds101.history import Operation
 
@@ -63,7 +65,8 @@ def accesses_of(history: Iterable[Operation], model: Model) -> Accesses:
         ThinAirRead: If a read matches no write.
         Mistake: If an operation is neither a read nor a write.
     """
-    items = [item for item in items_of(history, model) if item.completed or not isinstance(item.request, Read)]
+    items = items_of(operations_of(history), model)
+    items = [item for item in items if item.completed or not isinstance(item.request, Read)]
     items = [item for item in items if not (isinstance(item.request, Cas) and item.reply is False)]
     for item in items:
         if not isinstance(item.request, Read | Write | Cas | Delete):
@@ -79,6 +82,7 @@ def accesses_of(history: Iterable[Operation], model: Model) -> Accesses:
     for index in sorted(writes):
         writers.setdefault((key[index], _written(items[index])), []).append(index)
     stored = dict(model.initial) if isinstance(model, Map) else None
+    ambiguous = ""
     for index in sorted(reads):
         value = _value_read(items[index])
         sources = [source for source in writers.get((key[index], value), []) if source != index]
@@ -86,14 +90,25 @@ def accesses_of(history: Iterable[Operation], model: Model) -> Accesses:
             sources.append(INITIAL)
         if not sources:
             raise ThinAirRead(items[index].operation, value)
-        if len(sources) > 1:
+        if len(sources) > 1 and not ambiguous:  # A later read of an unwritten value still settles the verdict.
             where = "" if key[index] is None else f" on {format_key(key[index])}"
-            raise Ambiguous(
+            ambiguous = (
                 f"{format_value(value)}{where} was written more than once (counting the initial value), so it is "
                 "unclear which write a read observed. Use a unique value for every write."
             )
         accesses.source[index] = sources[0]
+    if ambiguous:
+        raise Ambiguous(ambiguous)
     return accesses
+
+
+def explain_thin_air(read: Operation, history: Sequence[Operation], model: Model) -> CheckResult:
+    """Return the result for a read that matches no write. It names a failed write if that is the value's source."""
+    found = find_impossible_read(history, by_key(items_of(history, model), model), model, real_time=False)
+    if found is not None and found.cause == "failed":
+        return replace(broken(found.explanation, evidence=found.item.operation), hint=found.hint)
+    result = broken(f"{read.client}'s {model.label(read)} observed a value that was never written.", evidence=read)
+    return replace(result, hint=HINTS["never"])
 
 
 def _written(item: Item) -> Any:

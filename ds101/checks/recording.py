@@ -5,11 +5,12 @@ An event either becomes part of an operation, belongs to the nemesis, or is an e
 
 from __future__ import annotations
 
-import math
 from collections.abc import Hashable
+from copy import copy
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ds101.checks.event_times import Moment, sorted_by, timed, tolerated_contradictions
 from ds101.checks.fields import Named, format_key, format_value
 from ds101.checks.history_formats import Source, is_nemesis
 from ds101.checks.input_limits import InputError
@@ -63,7 +64,8 @@ class Recording:
         offsets: The offset in the text of each operation's first event.
         without_invocation: The positions in `operations` of the transactions that have only a completion.
         has_processes: Whether the events name their processes.
-        backward: For "time" and "index", the offset of the first event at which that field decreases.
+        moments: The place of each event in the file.
+        contradictions: For `:time` and `:index`, the largest disagreement with the order of the lines, if there is one.
     """
 
     def __init__(self, source: Source, conventions: Conventions) -> None:
@@ -73,20 +75,24 @@ class Recording:
         self.offsets: list[int] = []
         self.without_invocation: list[int] = []
         self.has_processes = True
-        self.backward: dict[str, int] = {}
-        self._open: dict[Hashable, tuple[_Event, Operation]] = {}
+        self.moments: list[Moment] = []
+        self._open: dict[Hashable, tuple[_Event, int]] = {}
         self._clients: dict[Hashable, str] = {}
         self._client_names: set[str] = set()
-        self._last_completion: dict[Hashable, float] = {}
-        self._latest = {"time": 0, "index": 0}
-        self._now = self._start = -math.inf
         try:
             for number, (offset, fields) in enumerate(source.events()):
                 if event := self._event(offset, fields):
-                    self._advance_clock(event, number)
-                    (self._invoke if event.type == "invoke" else self._complete)(event)
+                    self._record(event, number)
         except InputError as error:
             raise error.located(source.text) from None
+        self.contradictions = tolerated_contradictions(self.moments, source.text)
+        self.operations = timed(self.operations, self.moments)
+
+    def sorted_by(self, field: str) -> Recording:
+        """Return the recording as it would be if its lines were sorted by `:time` or `:index`."""
+        recording = copy(self)
+        recording.operations = timed(self.operations, sorted_by(self.moments, field))
+        return recording
 
     def _event(self, offset: int, fields: Any) -> _Event | None:
         """Validate an event. Return None if it belongs to the nemesis."""
@@ -125,29 +131,38 @@ class Recording:
         ) and fields.keys() <= _EXPORTED_FIELDS
         return _Event(offset, hashable(process), kind, f, key, value, fields, is_exported)
 
-    def _advance_clock(self, event: _Event, number: int) -> None:
-        """Assign the event a time in seconds. File order decides what came first, and :time only sets the scale."""
-        for name, latest in self._latest.items():
-            if _is_count(event.fields.get(name)):
-                self._latest[name] = event.fields[name]
-                if event.fields[name] < latest:
-                    self.backward.setdefault(name, event.offset)
-        seconds = event.fields["time"] / 1e9 if _is_count(event.fields.get("time")) else float(number)
-        earliest = self._now if event.is_exported else max(self._now + 1e-12, math.nextafter(self._now, math.inf))
-        self._now = max(seconds, earliest)
-        if not self.operations:
-            self._start = self._now
+    def _record(self, event: _Event, number: int) -> None:
+        ends = event.type != "invoke"
+        begins = not ends or event.process not in self._open
+        place = self._complete(event) if ends else self._invoke(event)
+        self.moments.append(
+            Moment(
+                number=number,
+                offset=event.offset,
+                process=event.process,
+                operation=place,
+                begins=begins,
+                ends=ends,
+                returns=self.operations[place].outcome == "ok",
+                is_exact=event.is_exported,
+                time=event.fields.get("time"),
+                index=event.fields.get("index"),
+            )
+        )
 
-    def _invoke(self, event: _Event) -> None:
+    def _invoke(self, event: _Event) -> int:
         if event.process in self._open:
             who = f"Process {format_value(event.process)}" if self.has_processes else "An event without a :process"
             raise InputError(f"{who} invokes an operation before the previous one has completed.", event.offset)
-        self._open[event.process] = event, self._add(event, self._now)
+        place = self._add(event)
+        self._open[event.process] = event, place
+        return place
 
-    def _add(self, event: _Event, began: float) -> Operation:
-        self.operations.append(Operation(self._client(event), NODE, _request(event), began))
+    def _add(self, event: _Event) -> int:
+        """Add an operation and return its position. It gets its times when all events are known."""
+        self.operations.append(Operation(self._client(event), NODE, _request(event), began=0.0))
         self.offsets.append(event.offset)
-        return self.operations[-1]
+        return len(self.operations) - 1
 
     def _client(self, event: _Event) -> str:
         """Name the event's client. Different processes, such as 0 and "0", get different names."""
@@ -162,23 +177,22 @@ class Recording:
             self._client_names.add(name)
         return self._clients[event.process]
 
-    def _complete(self, event: _Event) -> None:
+    def _complete(self, event: _Event) -> int:
         if event.process in self._open:
-            invocation, operation = self._open.pop(event.process)
-            operation.request = _request(_merged(invocation, event))
+            invocation, place = self._open.pop(event.process)
+            self.operations[place].request = _request(_merged(invocation, event))
         elif event.f == TRANSACTION:
-            # Elle accepts completions alone. All we know is that a process runs one transaction at a time.
-            self.without_invocation.append(len(self.operations))
-            previous = self._last_completion.get(event.process)
-            operation = self._add(event, self._start if previous is None else math.nextafter(previous, math.inf))
+            place = self._add(event)
+            self.without_invocation.append(place)
         else:
             raise InputError(
                 f"Process {format_value(event.process)} has an :{event.type} event without an :invoke. "
                 "Only transactions and the process :nemesis may omit their invocations.",
                 event.offset,
             )
-        operation.ended = self._last_completion[event.process] = self._now
+        operation = self.operations[place]
         operation.outcome, operation.reply = self._result(event)
+        return place
 
     def _result(self, event: _Event) -> tuple[Any, Any]:
         """Return the outcome and the reply that a completion stands for."""
@@ -200,10 +214,6 @@ def _name(value: Any) -> str:
     """Return the text of a keyword or string that is part of an event's structure, or "" for any other value."""
     value = unwrapped(value)
     return str(value).removeprefix(":") if isinstance(value, str) else ""
-
-
-def _is_count(value: Any) -> bool:
-    return type(value) is int and 0 <= value < 2**63  # Jepsen writes -1 for a missing time.
 
 
 def _micro_operation(step: Any) -> Any:

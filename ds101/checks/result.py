@@ -16,7 +16,9 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from functools import update_wrapper
 from typing import Any, Generic, ParamSpec
@@ -29,6 +31,7 @@ from ds101.verdict import Verdict
 
 P = ParamSpec("P")
 __all__ = ["Check", "CheckResult", "Draw", "Requirement", "broken", "check", "holds", "inconclusive", "to_do"]
+_is_one_of_many = ContextVar("is_one_of_many", default=False)
 
 
 @dataclass(frozen=True)
@@ -169,6 +172,25 @@ def inconclusive(headline: str, steps: Iterable[str] = (), evidence: Any = None)
     return CheckResult(Verdict.INCONCLUSIVE, headline, tuple(steps), evidence)
 
 
+def nothing_checked(reason: str) -> CheckResult:
+    """Create the result of a check whose input gave it nothing to verify. It is inconclusive and marked `unseen`."""
+    verdict = Verdict.HOLDS if _is_one_of_many.get() else Verdict.INCONCLUSIVE
+    return CheckResult(verdict, f"Nothing was checked: {reason}.", unseen=True)
+
+
+@contextmanager
+def checking_one_of_many() -> Iterator[None]:
+    """Let a check with nothing to verify hold, because the caller decides whether the runs as a whole tested anything.
+
+    Every search begins in a state with an empty history, and an invariant must be true there too.
+    """
+    token = _is_one_of_many.set(True)
+    try:
+        yield
+    finally:
+        _is_one_of_many.reset(token)
+
+
 def first_broken(*results: CheckResult) -> CheckResult:
     """Return the first result that is broken, or the last result if none is."""
     return next((result for result in results if result.verdict is Verdict.BROKEN), results[-1])
@@ -200,7 +222,9 @@ class Check(Generic[P]):
     def __call__(self, *args: P.args, **options: P.kwargs) -> CheckResult:
         """Run the check, and attach the statement and the hint to its result."""
         result = self._function(*args, **options)
-        hint = result.rule.hint if result.rule else self.hint
+        # A function may give a hint that fits this violation. One that it merely passes on belongs to another check.
+        own_hint = "" if result.sentence else result.hint
+        hint = result.rule.hint if result.rule else own_hint or self.hint
         return replace(result, sentence=self.sentence, hint=hint, denial=self.denial)
 
     def __repr__(self) -> str:

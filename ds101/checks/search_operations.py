@@ -5,14 +5,18 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from heapq import heappop, heappush
-from typing import Any
+from typing import Any, get_args
 
+from ds101.checks.fields import format_value
 from ds101.checks.model import Model
 from ds101.checks.unknown import UNKNOWN
 from ds101.checks.values import hashable
+from ds101.draw.text_format import counted
 from ds101.errors import Mistake
-from ds101.history import Operation
+from ds101.history import Operation, Outcome
 from ds101.units import Seconds
+
+OUTCOMES = get_args(Outcome)
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -31,18 +35,34 @@ class Item:
         return self.operation.client
 
 
+def operations_of(history: object) -> list[Operation]:
+    """Return a history as a list, and raise `Mistake` if it contains anything but valid operations."""
+    advice = "Pass a sequence of operations, such as the result of `world.run` or `jepsen.read`."
+    if isinstance(history, str) or not isinstance(history, Iterable):
+        raise Mistake(f"{format_value(history)} is not a history. {advice}")
+    operations = list(history)
+    for operation in operations:
+        if not hasattr(operation, "outcome"):
+            raise Mistake(f"The history contains {format_value(operation)}, which is not an Operation. {advice}")
+        if operation.outcome not in OUTCOMES:
+            raise Mistake(f"There is no outcome {operation.outcome!r}. Use one of: {', '.join(OUTCOMES)}.")
+    return operations
+
+
 def items_of(history: Iterable[Operation], model: Model) -> list[Item]:
     """Translate a history into items, in order of invocation. Failed operations had no effect and are left out.
 
     Raises:
         Mistake: If an operation ends before it begins, or the model does not recognize it.
     """
+    if isinstance(model, type | str) or not hasattr(model, "translate"):
+        raise Mistake(f"The model must be an instance such as Register(read=Get, write=Put), not {model!r}.")
     items = []
     for operation in history:
         completed = operation.outcome == "ok"
         if operation.outcome == "fail":
             continue
-        if completed and (operation.ended is None or operation.ended < operation.began):
+        if completed and (operation.ended is None or not operation.began <= operation.ended):
             raise Mistake(f"{operation!r} has a reply, so it needs an end time that is not before its start time.")
         call = model.translate(operation if completed else replace(operation, reply=UNKNOWN))
         if call is not None:
@@ -50,6 +70,12 @@ def items_of(history: Iterable[Operation], model: Model) -> list[Item]:
             items.append(Item(operation, call.request, call.reply, completed, operation.began, ended))
     items.sort(key=lambda item: item.began)  # The sort is stable, so ties keep their order in the history.
     return items
+
+
+def summary(items: Sequence[Item]) -> str:
+    """Count the items, and those among them whose reply could not be checked."""
+    unknown = sum(not item.completed or item.reply is UNKNOWN for item in items)
+    return counted(len(items), "operation") + (f" ({unknown:,} with an unknown result)" if unknown else "")
 
 
 def by_key(items: Iterable[Item], model: Model) -> dict[Hashable, list[Item]]:

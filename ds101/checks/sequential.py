@@ -15,14 +15,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from ds101.checks.budget import Budget
-from ds101.checks.explain_history import explain_no_order
+from ds101.checks.budget import Budget, check_budget
+from ds101.checks.explain_history import explain_impossible_read, explain_no_order
+from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.linearizability import DEFAULT_BUDGET, run_in_rounds
 from ds101.checks.model import Model
 from ds101.checks.product import ProductModel
 from ds101.checks.result import CheckResult, check, holds, inconclusive
 from ds101.checks.search import Search
-from ds101.checks.search_operations import Item, by_key, items_of, program_order_predecessors
+from ds101.checks.search_operations import Item, by_key, items_of, operations_of, program_order_predecessors, summary
 from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.verdict import Verdict
@@ -55,14 +56,18 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
     Raises:
         Mistake: If the model does not recognize an operation.
     """
-    items = items_of(history, model)
+    check_budget(budget)
+    operations = operations_of(history)
+    items = items_of(operations, model)
     keys = by_key(items, model)
+    if read := find_impossible_read(operations, keys, model, real_time=False):
+        return explain_impossible_read(read, _search(keys[read.key], model, real_time=False), model, real_time=False)
     real_time_searches = [_search(key_items, model, real_time=True) for key_items in keys.values()]
     stage_budget = replace(budget, steps=max(1, budget.steps // 3))
     if run_in_rounds(real_time_searches, stage_budget) is None and all(
         search.verdict is Verdict.HOLDS for search in real_time_searches
     ):
-        return holds(f"{counted(len(items), 'operation')}, also linearizable")
+        return holds(f"{summary(items)}, also linearizable")
     key_searches = {key: _search(key_items, model, real_time=False) for key, key_items in keys.items()}
     culprit = run_in_rounds(sorted(key_searches.values(), key=lambda search: len(search.items)), stage_budget)
     if culprit is not None:
@@ -74,7 +79,7 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
     if run_in_rounds([combined], stage_budget) is not None:
         return explain_no_order(combined, ProductModel(model), None, real_time=False)
     if combined.verdict is Verdict.HOLDS:
-        return holds(f"{counted(len(items), 'operation')}, {counted(combined.steps, 'step')}")
+        return holds(f"{summary(items)}, {counted(combined.steps, 'step')}")
     return inconclusive(
         f"The search reached no verdict within {counted(stage_budget.steps, 'step')}. "
         f"It placed {combined.furthest:,} of {counted(len(items), 'operation')}. "

@@ -24,8 +24,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ds101.checks.budget import Budget
+from ds101.checks.budget import Budget, check_budget
 from ds101.checks.fields import format_value
+from ds101.checks.impossible_reads import RECORD_AS_INFO
 from ds101.checks.result import CheckResult, check, holds, inconclusive
 from ds101.checks.transactions import (
     LEVELS,
@@ -35,6 +36,7 @@ from ds101.checks.transactions import (
     SNAPSHOT_ISOLATION,
     STRICT_SERIALIZABLE,
     WEAK_LEVELS,
+    Anomaly,
     Rules,
     Transaction,
     rules_for,
@@ -51,6 +53,7 @@ from ds101.history import Operation
 
 DEFAULT_BUDGET = Budget()
 HINT = "Which lock, or which check at commit time, would have made one of these transactions wait or abort?"
+ABORTED_READ_HINT = f"Why was the write visible although its transaction was recorded as failed? {RECORD_AS_INFO}"
 # For each level: its name in prose, and what it promises.
 GUARANTEES = {
     READ_UNCOMMITTED: ("read uncommitted", "the writes of transactions take effect in one order"),
@@ -104,13 +107,16 @@ def check_isolation(
     """
     if level not in LEVELS:
         raise Mistake(f"There is no isolation level {format_value(level)}. Choose one of: {', '.join(LEVELS)}.")
+    check_budget(budget)
     transactions = transactions_of(history)
     rules = rules_for(transactions, level, session, initial)
     result = _decide(transactions, replace(rules, own_writes=own_writes or level not in WEAK_LEVELS), budget)
     name, guarantee = GUARANTEES[level]
     name += " with session guarantees" if session else ""
     denial = f"Not {name}: this isolation level does not allow these reads and writes."
-    return replace(result, sentence=f"{name.capitalize()}: {guarantee}.", denial=denial, hint=HINT)
+    is_aborted_read = isinstance(result.evidence, Anomaly) and result.evidence.name == "G1a"
+    hint = ABORTED_READ_HINT if is_aborted_read else HINT
+    return replace(result, sentence=f"{name.capitalize()}: {guarantee}.", denial=denial, hint=hint)
 
 
 @check(hint=HINT, denial="Not serializable: these transactions cannot have run one at a time.")
@@ -119,7 +125,8 @@ def serializable(history: Iterable[Operation], *, strict: bool = False) -> Check
 
     This is `check_isolation` at the level "serializable", or "strict-serializable" if `strict` is true.
     """
-    return check_isolation(history, STRICT_SERIALIZABLE if strict else SERIALIZABLE)
+    result = check_isolation(history, STRICT_SERIALIZABLE if strict else SERIALIZABLE)
+    return replace(result, sentence="")  # A result without a statement keeps its hint.
 
 
 def _decide(transactions: Sequence[Transaction], rules: Rules, budget: Budget) -> CheckResult:

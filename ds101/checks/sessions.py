@@ -21,14 +21,17 @@ result is inconclusive. A write whose outcome is unknown imposes no constraints 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import get_args
 
 from ds101.checks.causality import Contradiction, Pair, WriteOrder, contradiction
 from ds101.checks.explain_cycle import explain_cycle
 from ds101.checks.fields import format_key
 from ds101.checks.model import Model
-from ds101.checks.reads_from import Accesses, Ambiguous, ThinAirRead, accesses_of
-from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
+from ds101.checks.reads_from import Accesses, Ambiguous, ThinAirRead, accesses_of, explain_thin_air
+from ds101.checks.result import CheckResult, check, holds, inconclusive
+from ds101.checks.search_operations import operations_of
 from ds101.draw.text_format import counted
+from ds101.errors import Mistake
 from ds101.history import Operation
 
 READ_AFTER_WRITE: frozenset[Pair] = frozenset({("w", "r")})
@@ -156,13 +159,15 @@ def _check_guarantee(
     prerequisite: frozenset[Pair] | None = None,
 ) -> CheckResult:
     """Check the guarantee that `pairs` defines. It is inconclusive if the weaker `prerequisite` is already broken."""
+    if order not in get_args(WriteOrder):
+        raise Mistake(f"There is no order {order!r}. Use one of: {', '.join(get_args(WriteOrder))}.")
+    operations = operations_of(history)
     try:
-        accesses = accesses_of(history, model)
+        accesses = accesses_of(operations, model)
     except Ambiguous as error:
         return inconclusive(str(error))
     except ThinAirRead as error:
-        read = error.operation
-        return broken(f"{read.client}'s {model.label(read)} observed a value that was never written.", evidence=read)
+        return explain_thin_air(error.operation, operations, model)
     cycle = contradiction(accesses, pairs, order)
     if cycle is None:
         counts = counted(len(accesses.reads), "read"), counted(len(accesses.writes), "write")

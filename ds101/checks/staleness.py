@@ -17,13 +17,16 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Hashable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import accumulate
 
+from ds101.checks.budget import check_bound
 from ds101.checks.explain_history import bar_of, format_operation
+from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.model import Model
 from ds101.checks.reads_from import INITIAL, Accesses, Ambiguous, ThinAirRead, accesses_of
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
+from ds101.checks.search_operations import by_key, items_of, operations_of
 from ds101.draw.picture import Picture
 from ds101.draw.text_format import counted
 from ds101.draw.timeline import clock, timeline
@@ -124,14 +127,20 @@ def fresh(
         versions: The maximum staleness in versions.
 
     Returns:
-        The result, with a `Staleness` as its evidence. It is broken only if a read certainly exceeded a bound, and is
-        inconclusive if a read returned a value that was written twice or never.
+        The result, with a `Staleness` as its evidence. It is broken only if a read certainly exceeded a bound, or
+        returned a value that had not been written, in which case the evidence is that read. It is inconclusive if a
+        read returned a value that was written twice.
 
     Raises:
         Mistake: If an operation is neither a read nor a write.
     """
+    check_bound("seconds", seconds)
+    check_bound("versions", versions)
+    operations = operations_of(history)
+    if read := find_impossible_read(operations, by_key(items_of(operations, model), model), model, real_time=True):
+        return replace(broken(read.explanation, evidence=read.item.operation), hint=read.hint)
     try:
-        measured = staleness(history, model)
+        measured = staleness(operations, model)
     except Inconclusive as reason:
         return inconclusive(str(reason))
     too_stale = [lag for lag in measured.lags if lag.seconds > seconds or lag.versions > versions]

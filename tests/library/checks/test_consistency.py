@@ -168,7 +168,8 @@ def test_sequential_consistency_is_not_compositional_across_keys() -> None:
 
 def test_a_sequential_search_past_its_budget_is_inconclusive() -> None:
     adds = [op(f"add({2**number})", at=(0, 10), by=f"c{number}") for number in range(30)]
-    result = sequentially_consistent([*adds, op("read()", -1, at=(11, 12))], Counter(), Budget(steps=3_000))
+    misses_own_add = op("read()", 0, at=(11, 12), by="c0")
+    result = sequentially_consistent([*adds, misses_own_add], Counter(), Budget(steps=3_000))
     assert result.verdict is INCONCLUSIVE
     assert re.search(r"It placed \d+ of 31 operations", result.headline)
 

@@ -293,9 +293,9 @@ def test_an_unhashable_state_and_an_incorrect_effect_are_errors() -> None:
 
 
 def hard_history(clients: int) -> list[Operation]:
-    """Build concurrent additions and an impossible read, which force the search to try every subset."""
+    """Build concurrent additions and a stale read, which force the search to try every subset."""
     adds = [op(f"add({2**number})", at=(0, 10), by=f"c{number}") for number in range(clients)]
-    return [*adds, op("read()", -1, at=(11, 12))]
+    return [*adds, op("read()", 0, at=(11, 12))]
 
 
 def test_exceeding_the_step_budget_is_inconclusive_and_reports_the_progress() -> None:
@@ -324,9 +324,9 @@ def test_the_search_stays_within_its_memory_budget() -> None:
 
 def test_a_key_that_is_hard_to_search_does_not_hide_a_violation_on_another_key() -> None:
     hard = [op(f"add('hard', {2**n})", at=(0, 10), by=f"c{n}") for n in range(30)]
-    hard.append(op("read('hard')", -1, at=(11, 12)))
+    hard.append(op("read('hard')", 0, at=(11, 12)))
     easy = [op(f"add('easy', {2**n})", at=(n, n + 0.5)) for n in range(40)]
-    wrong = op("read('easy')", -1, at=(50, 51))
+    wrong = op("read('easy')", 0, at=(50, 51))
     assert verdict_of(*hard, *easy, wrong, model=Counter()) is BROKEN
     result = linearizable([*hard, *easy], Counter(), Budget(steps=10_000))
     assert result.verdict is INCONCLUSIVE
