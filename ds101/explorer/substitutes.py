@@ -36,7 +36,7 @@ Kind = Literal["clock", "random", "variable"]
 HIGHEST = 10**10  # As seconds, this is three centuries. As a draw, it stands for the highest possible outcome.
 MAX_FORCED = 8  # Later readings in a run are not forced, so a loop that waits for another value still ends.
 MODULES = frozenset({"time", "timeit", "datetime", "random", "os", "uuid", "secrets", "numpy", "numpy.random"})
-# These modules and classes have many other uses, so they need a substitute only if the code mentions one of these names.
+# These modules and classes have many other uses, so they need a substitute only if the code has one of these names.
 _NEEDED_FOR = {
     **dict.fromkeys(("datetime", "date"), ("now", "utcnow", "today")),
     "os": ("urandom",),
