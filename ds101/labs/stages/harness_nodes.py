@@ -35,13 +35,30 @@ class HarnessNodeError(Ds101Error):
 
 def nodes_for(stage: Any, parts: Parts) -> Nodes:
     """Return the nodes that a stage runs for a solution."""
-    nodes: Nodes = stage.nodes(parts)
+    nodes = _built_nodes(stage, parts)
     student_classes = tuple(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node))
     adapt = partial(_adapt, student_classes, getattr(stage.nodes, "__module__", ""))
     if callable(nodes) and not isinstance(nodes, type):
         return partial(_build, nodes, adapt)
     adapted: Classes = adapt(nodes)
     return adapted
+
+
+def _built_nodes(stage: Any, parts: Parts) -> Nodes:
+    """Call a stage's `nodes`. A bug there is not a `Mistake`, because the stages count those against the solution."""
+    if not callable(stage.nodes) or (isinstance(stage.nodes, type) and issubclass(stage.nodes, Node)):
+        raise Ds101Error(
+            f"The stage {stage.name!r} has nodes={stage.nodes!r}. "
+            "Use a function of the parts, as in nodes=lambda parts: parts['Server']."
+        )
+    try:
+        nodes: Nodes = stage.nodes(parts)
+    except KeyError as error:
+        raise Ds101Error(
+            f"The stage {stage.name!r} looked up {error} while building its nodes, but the parts that were passed are "
+            f"{', '.join(parts)}. Check the spelling, and list each part that the stage uses in the property's needs."
+        ) from error
+    return nodes
 
 
 def without_harness_crash(trace: Trace) -> Trace:

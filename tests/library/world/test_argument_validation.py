@@ -4,11 +4,26 @@ from math import inf, nan
 
 import pytest
 
-from ds101 import Call, Cluster, History, Message, Mistake, Node, NodeError, Simulation, Timer, Trace, draw, on
+from ds101 import (
+    Call,
+    Cluster,
+    Ds101Error,
+    History,
+    Message,
+    Mistake,
+    Node,
+    NodeError,
+    Simulation,
+    Timer,
+    Trace,
+    draw,
+    on,
+)
 from ds101.history import crowd
 from ds101.labs import Lab, Property, judge
 from ds101.labs.specification import Effort
-from ds101.labs.stages import judge_in_stages
+from ds101.labs.stages import SimulationStage, judge_in_stages
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.widgets import cut
 from ds101.world.faults import CrashPoint, Drop, Link, StaleLink
 
@@ -235,3 +250,13 @@ def test_a_lab_takes_a_bare_string_as_one_part_and_warns_about_an_unknown_prereq
     with pytest.warns(UserWarning, match="builds_on names 'Sever'"):
         lab = Lab("lab97", "A lab", "Server", judge_in_stages, builds_on={"Server": "Sever"})
     assert lab.parts == ("Server",)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "remedy"),
+    [(lambda parts: parts["Sever"], "passed are Server"), ("Server", "lambda parts"), (Server, "lambda parts")],
+)
+def test_a_stage_that_cannot_build_its_nodes_explains_why_without_blaming_the_solution(nodes, remedy):
+    with pytest.raises(Ds101Error, match=remedy) as raised:
+        nodes_for(SimulationStage("simulation", nodes, lambda random, size: iter(())), {"Server": Server})
+    assert not isinstance(raised.value, Mistake)
