@@ -17,6 +17,12 @@
 - fault_timeline.py `FaultTimeline`, which reads from a trace when each fault was active
 - handmade_trace.py `TraceBuilder`, for writing traces by hand
 - evaluation.py     the calling convention for checks
+- handler_errors.py errors in handlers, which break a trial
+- evidence.py       `Evidence`, which says what some trials exercised
+- one_way.py        requests that are not meant to get a reply
+- arguments.py      the checks for numbers, lists and functions
+- trial_validation.py  the checks for clients and fault events
+- system_validation.py the checks for a `System`
 - search.py         `first_failure`, which runs trials until one fails
 - reductions.py     the smaller variants of a trial, and `ShrinkRules`, which says which of them are legal
 - shrink_budget.py  the limits on the time and memory that shrinking takes
@@ -32,6 +38,7 @@ from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
     from ds101.trials.counterexample import Counterexample, reproduce_in_simulation
+    from ds101.trials.evidence import Evidence
     from ds101.trials.fault_timeline import FaultTimeline
     from ds101.trials.generator import FullTrials, TrialGenerator
     from ds101.trials.handmade_trace import TraceBuilder
@@ -45,6 +52,7 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Counterexample",
+    "Evidence",
     "FaultTimeline",
     "Found",
     "FullTrials",
@@ -67,6 +75,7 @@ __getattr__, __dir__ = lazy_imports(
     __name__,
     {
         "Counterexample": "counterexample",
+        "Evidence": "evidence",
         "FaultTimeline": "fault_timeline",
         "Found": "search",
         "FullTrials": "generator",

@@ -20,16 +20,18 @@ from ds101.history import History
 from ds101.processes.progress import track
 from ds101.replay_line import replay_line
 from ds101.trace import Trace
-from ds101.trials.evaluation import Check, evaluate
+from ds101.trials.arguments import check_count, check_number, invalid
+from ds101.trials.evaluation import Check, evaluate, trial_check
+from ds101.trials.evidence import Evidence, evidence_of
+from ds101.trials.one_way import count_one_way
 from ds101.trials.ordering import ordering_of, replayed_ordering
-from ds101.trials.reductions import ANY_SIZE, ShrinkRules
+from ds101.trials.reductions import ANY_SIZE, ShrinkRules, check_rules
 from ds101.trials.search import first_failure
 from ds101.trials.shrink_budget import MAX_RUNS, ShrinkBudget
 from ds101.trials.shrinking import Shown, Shrinker, whole_trace
-from ds101.trials.trial import Nodes, Run, Trial, trial_from
+from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial, trial_from
 from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
-from ds101.world.watchdog import handler_timeout
 
 if TYPE_CHECKING:
     from ds101.debugger import Debugger
@@ -54,6 +56,7 @@ class Counterexample:
             Otherwise it is empty.
         nodes: The nodes that ran the trial, for the report's replay line.
         check: The check that was applied, for the report's replay line.
+        allow_exceptions: Whether an error in a handler was left to the check.
     """
 
     trial: Trial
@@ -62,6 +65,7 @@ class Counterexample:
     schedule: str = ""
     nodes: Nodes | None = field(default=None, repr=False, compare=False)
     check: Check | None = field(default=None, repr=False, compare=False)
+    allow_exceptions: bool = field(default=False, repr=False, compare=False)
 
     def __post_init__(self) -> None:
         # Shrinking removes nodes and clients that the check may still ask about.
@@ -73,6 +77,13 @@ class Counterexample:
     def __bool__(self) -> bool:
         return self.answer.verdict is Verdict.BROKEN
 
+    @property
+    def evidence(self) -> Evidence:
+        """What the run exercised, which shows how much it means if a replay passes."""
+        is_inconclusive = self.answer.verdict is Verdict.INCONCLUSIVE
+        evidence = evidence_of(self.trial, self.run)
+        return replace(evidence, one_way=count_one_way(self.run), inconclusive=int(is_inconclusive))
+
     @classmethod
     def of(
         cls,
@@ -83,6 +94,7 @@ class Counterexample:
         safety: bool = False,
         most_runs: int = MAX_RUNS,
         rules: ShrinkRules = ANY_SIZE,
+        allow_exceptions: bool = False,
     ) -> Counterexample:
         """Shrink a failing trial into a counterexample that breaks the same rule and is no longer.
 
@@ -95,29 +107,50 @@ class Counterexample:
                 as usual, and its run is truncated at the violation.
             most_runs: The maximum number of runs to spend on shrinking. The search also ends after 500,000 events.
             rules: The limits of the system model, such as the smallest number of nodes.
+            allow_exceptions: Whether an error in a handler is left to the check. Use the value that found the trial.
 
         Returns:
             The smallest counterexample that was found.
+
+        Raises:
+            Mistake: If an argument is invalid, such as a trial that is None because no trial failed.
         """
+        check_failing_trial(trial, nodes)
+        check_number("most_runs", most_runs, finite=False)
+        check_rules(rules)
         with ShrinkBudget(runs=most_runs) as budget:
-            return shrink_failure(trial, nodes, check, budget, rules, safety=safety)
+            shrunk = shrink_failure(trial, nodes, trial_check(check, allow_exceptions), budget, rules, safety=safety)
+        return replace(shrunk, check=check, allow_exceptions=allow_exceptions)
 
     @classmethod
-    def as_it_is(cls, trial: Trial, nodes: Nodes, check: Check) -> Counterexample:
+    def as_it_is(cls, trial: Trial, nodes: Nodes, check: Check, *, allow_exceptions: bool = False) -> Counterexample:
         """Run a trial, and return it as a counterexample without shrinking it."""
-        run = trial.run(nodes)
-        return cls(trial, evaluate(check, run), run, "", nodes, check)
+        check_failing_trial(trial, nodes)
+        run = trial.run_unchecked(nodes)
+        answer = evaluate(trial_check(check, allow_exceptions), run)
+        return cls(trial, answer, run, "", nodes, check, allow_exceptions)
 
     def explain(self) -> CheckResult:
         """Return the check's result, with the steps of the run, a diagram and the code that replays it."""
         if self.nodes is None or self.check is None:  # It was constructed directly, so the user must supply both.
             replay_code = f"Counterexample.replay({self.line()!r}, nodes, check)"
         else:
-            replay_code = replay_line("ds101.trials", "Counterexample.replay", self.line(), self.nodes, self.check)
+            options = {"allow_exceptions": True} if self.allow_exceptions else {}
+            arguments = (self.line(), self.nodes, self.check)
+            replay_code = replay_line("ds101.trials", "Counterexample.replay", *arguments, **options)
+        answer = self.answer if self else self._answer_with_evidence()
         trace = self.run.trace
-        return replace(self.answer, steps=steps_of(trace), draw=picture_of(trace), replay=replay_code, trace=trace)
+        return replace(answer, steps=steps_of(trace), draw=picture_of(trace), replay=replay_code, trace=trace)
 
     told = explain  # The name in earlier releases.
+
+    def _answer_with_evidence(self) -> CheckResult:
+        """Return the result of a run that does not fail. It is a pass only if the run tested something."""
+        evidence = self.evidence
+        reason = f"The run did not finish. {self.run.error}" if evidence.abandoned else evidence.why_insufficient()
+        verdict = Verdict.INCONCLUSIVE if reason else self.answer.verdict
+        parts = (self.answer.headline, f"Evidence: {evidence}.", reason)
+        return replace(self.answer, verdict=verdict, headline=" ".join(filter(None, parts)))
 
     def text(self) -> str:
         """Return a plain-text report with the property's statement, the steps, the replay code and the hint."""
@@ -150,9 +183,8 @@ class Counterexample:
             return
 
         def perform(seed: int) -> tuple[Trace, bool]:
-            with handler_timeout():
-                run = replace(self.trial, seed=seed).run(nodes)
-            return run.trace, evaluate(check, run).verdict is Verdict.BROKEN
+            run = replace(self.trial, seed=seed).run_unchecked(nodes)
+            return run.trace, evaluate(trial_check(check, self.allow_exceptions), run).verdict is Verdict.BROKEN
 
         yield from (partial(perform, self.trial.seed + offset) for offset in range(1, COMPARISON_SEEDS + 1))
 
@@ -162,8 +194,7 @@ class Counterexample:
             raise Mistake("This counterexample has no nodes to run. Use Counterexample.replay(line, nodes, check).")
         if self.schedule:
             return replayed_ordering(self.trial, self.nodes, self.schedule).trace
-        with handler_timeout():
-            trace = self.trial.run(self.nodes).trace
+        trace = self.trial.run_unchecked(self.nodes).trace
         events = trace.events[: len(self.run.trace)]
         if [(event.kind, event.node, event.at) for event in events] != [
             (event.kind, event.node, event.at) for event in self.run.trace
@@ -189,18 +220,23 @@ class Counterexample:
         Path(path).write_bytes(msgspec.json.format(msgspec.json.encode(content)))
 
     @classmethod
-    def load(cls, path: str | Path, nodes: Nodes, check: Check) -> Counterexample:
-        """Replay the counterexample in a file that `save` wrote. `nodes` and `check` are the same as for `replay`."""
-        return cls.replay(msgspec.json.decode(Path(path).read_bytes())["trial"], nodes, check)
+    def load(cls, path: str | Path, nodes: Nodes, check: Check, *, allow_exceptions: bool = False) -> Counterexample:
+        """Replay the counterexample in a file that `save` wrote. The other arguments are the same as for `replay`."""
+        try:
+            line = msgspec.json.decode(Path(path).read_bytes())["trial"]
+        except (msgspec.DecodeError, LookupError, TypeError):
+            raise invalid("path", path, "Pass the path of a file that Counterexample.save wrote.") from None
+        return cls.replay(line, nodes, check, allow_exceptions=allow_exceptions)
 
     @classmethod
-    def replay(cls, line: str, nodes: Nodes, check: Check) -> Counterexample:
+    def replay(cls, line: str, nodes: Nodes, check: Check, *, allow_exceptions: bool = False) -> Counterexample:
         """Reproduce a run event by event, and check it again.
 
         Args:
             line: The text that `Counterexample.line` returned.
             nodes: A node class, or a mapping from node names to classes.
             check: The check to apply to the run.
+            allow_exceptions: Whether an error in a handler is left to the check, as for `first_failure`.
 
         Returns:
             A counterexample, which is false if the run now passes the check.
@@ -208,12 +244,15 @@ class Counterexample:
         Raises:
             Mistake: If the line is malformed, or one of its steps is not possible with these nodes.
         """
+        if not isinstance(line, str):
+            raise invalid("line", line, "Pass the text that counterexample.line() or trial.line() returned.")
         encoded_trial, _, schedule = line.strip().partition(" ")
         trial = trial_from(encoded_trial, nodes)
         if not schedule:
-            return cls.as_it_is(trial, nodes, check)
+            return cls.as_it_is(trial, nodes, check, allow_exceptions=allow_exceptions)
         run = replayed_ordering(trial, nodes, schedule)
-        return cls(trial, evaluate(check, run), run, schedule, nodes, check)
+        answer = evaluate(trial_check(check, allow_exceptions), run)
+        return cls(trial, answer, run, schedule, nodes, check, allow_exceptions)
 
     def __str__(self) -> str:
         return self.text()
@@ -232,8 +271,7 @@ def shrink_failure(
     """Shrink a failing trial as `Counterexample.of` does. `Shrinker` describes the arguments."""
 
     def timed(failing: Trial) -> Counterexample:
-        with handler_timeout():
-            run = failing.run(nodes)
+        run = failing.run_unchecked(nodes)
         run = truncate_at_violation(run, check) if safety else run
         return Counterexample(failing, evaluate(check, run), run, "", nodes, check)
 
@@ -270,6 +308,7 @@ def reproduce_in_simulation(
     *,
     safety: bool = False,
     most_runs: int = MAX_RUNS,
+    allow_exceptions: bool = False,
 ) -> Counterexample | None:
     """Reproduce a failure from real processes in the simulation, and shrink it.
 
@@ -282,12 +321,19 @@ def reproduce_in_simulation(
         seeds: The number of seeds to try.
         safety: True if the check is a safety property. See `Counterexample.of`.
         most_runs: The maximum number of runs to spend on shrinking.
+        allow_exceptions: Whether an error in a handler is left to the check, as for `first_failure`.
 
     Returns:
-        The counterexample, or None if no seed fails the check.
+        The counterexample, or None if no seed fails the check. None is not a pass, because the trial is known to fail.
     """
+    check_failing_trial(trial, nodes)
+    check_count("seeds", seeds, 1)
     trials = (replace(trial, seed=seed) for seed in range(seeds))
-    result = first_failure(nodes, check, track(trials, "searching in the simulation"))
+    result = first_failure(
+        nodes, check, track(trials, "searching in the simulation"), allow_exceptions=allow_exceptions
+    )
     if result.trial is None:
         return None
-    return Counterexample.of(result.trial, nodes, check, safety=safety, most_runs=most_runs)
+    return Counterexample.of(
+        result.trial, nodes, check, safety=safety, most_runs=most_runs, allow_exceptions=allow_exceptions
+    )

@@ -84,7 +84,7 @@ class CrashSearch:
     def observe(self, system: System, trial: Trial, run: Run) -> None:
         """Remember the sites that a run passed."""
         for (node, site), times in run.crash_sites.items():
-            if node not in system.crashable:
+            if node not in system.crashable_nodes:
                 continue
             group = Group(run.classes[node].__name__, site.event, _without_key(site.after), _without_key(site.before))
             sites = self._groups.setdefault(group, {})

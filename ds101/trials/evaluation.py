@@ -8,6 +8,8 @@ from collections.abc import Callable
 from ds101.checks.result import CheckResult, holds
 from ds101.errors import Mistake
 from ds101.model.known_names import deferring_unknown_names
+from ds101.trials.arguments import check_function
+from ds101.trials.handler_errors import explain_error, has_handler_error
 from ds101.trials.trial import Run
 from ds101.verdict import Verdict
 
@@ -46,6 +48,30 @@ def evaluate(check: Check, run: Run) -> CheckResult:
     if verdict is not Verdict.HOLDS:
         headline = headline or f"{name} returned {returned!r}."
     return CheckResult(verdict, headline, sentence=summary or name)
+
+
+def validate_check(check: object) -> None:
+    """Raise `Mistake` unless the value is a function of a run."""
+    check_function("check", check, "Pass a function that takes a Run and returns True if the property holds.")
+
+
+def trial_check(check: Check, allow_exceptions: bool) -> Check:
+    """Return the check that decides a trial. Unless exceptions are allowed, an error in a handler breaks it.
+
+    Raises:
+        Mistake: If `check` is not a function of a run.
+    """
+    validate_check(check)
+    if allow_exceptions:
+        return check
+
+    def strict(run: Run) -> CheckResult:
+        # The check is not called, because it may fail on a run that ended early, which would hide the cause.
+        if run.error is not None and has_handler_error(run):
+            return explain_error(run.error)
+        return evaluate(check, run)
+
+    return strict
 
 
 def same_rule(check: Check, failure: CheckResult) -> Check:

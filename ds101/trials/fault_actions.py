@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from enum import StrEnum
 from functools import partial
 from itertools import islice
 from typing import Any, Literal
@@ -27,6 +28,18 @@ CRASH_POINTS: dict[str, Literal["before", "after", "during"]] = {
 RECENT_EVENTS_PER_NODE = 30  # The length of the period in which the busiest node is determined.
 
 
+class FaultKindName(StrEnum):
+    """The kinds of fault that evidence counts."""
+
+    CRASH = "crash"
+    CRASH_IN_HANDLER = "mid-handler crash"  # This includes a crash point just before or after a handler.
+    PAUSE = "pause"
+    PARTITION = "partition"
+    LINK = "link fault"
+    DROP = "targeted drop"
+    SKEW = "clock skew"
+
+
 def _unless_named(arguments: Arguments, node: str) -> Arguments | None:
     return None if node in arguments else arguments
 
@@ -41,6 +54,7 @@ class Action:
         ends_fault: Whether the action first ends the active fault that has the event's number.
         stops_node: Whether the node in the first argument is down until the fault ends.
         without_node: Returns the arguments for a trial without some node, or None if the fault needs that node.
+        kind: The kind of fault that the action begins, if it begins one.
     """
 
     apply: Callable[..., EndFault | None]
@@ -48,6 +62,7 @@ class Action:
     ends_fault: bool = False
     stops_node: bool = False
     without_node: Callable[[Arguments, str], Arguments | None] = _unless_named
+    kind: FaultKindName | None = None
 
 
 def _do_nothing(*_: Any) -> None:
@@ -113,31 +128,36 @@ def _skew(world: World, node: str, *settings: Setting) -> None:
 # Replay lines store these names, so they must not change.
 ACTIONS: dict[str, Action] = {
     # These take a node.
-    "crash": Action(_on_node("crash"), "restart", ends_fault=True, stops_node=True),
-    "pause": Action(_on_node("pause"), "resume", ends_fault=True, stops_node=True),
+    "crash": Action(_on_node("crash"), "restart", ends_fault=True, stops_node=True, kind=FaultKindName.CRASH),
+    "pause": Action(_on_node("pause"), "resume", ends_fault=True, stops_node=True, kind=FaultKindName.PAUSE),
     "restart": Action(_on_node("restart"), ends_fault=True),  # This also removes a crash point that did not trigger.
     "resume": Action(_on_node("resume"), ends_fault=True),
     # These take a node and a message or timer type. "crash during" also takes a number of effects.
-    **{verb: Action(partial(_crash_point, when), "restart", stops_node=True) for verb, when in CRASH_POINTS.items()},
+    **{
+        verb: Action(partial(_crash_point, when), "restart", stops_node=True, kind=FaultKindName.CRASH_IN_HANDLER)
+        for verb, when in CRASH_POINTS.items()
+    },
     # This takes a node, a `CrashSite`, the number of visits to skip, and the duration of the outage. `CrashSiteProbe`
     # crashes the node when it next passes that site. It has no effect on real processes.
-    CRASH_AT: Action(_do_nothing),
+    CRASH_AT: Action(_do_nothing, kind=FaultKindName.CRASH_IN_HANDLER),
     # These take the sides.
-    "partition": Action(_partition, "heal", without_node=_sides_without),
-    "one-way partition": Action(partial(_partition, one_way=True), "heal", without_node=_sides_without),
+    "partition": Action(_partition, "heal", without_node=_sides_without, kind=FaultKindName.PARTITION),
+    "one-way partition": Action(
+        partial(_partition, one_way=True), "heal", without_node=_sides_without, kind=FaultKindName.PARTITION
+    ),
     # This takes settings for all links.
-    "link": Action(_all_links, "mend"),
+    "link": Action(_all_links, "mend", kind=FaultKindName.LINK),
     # These take two endpoints and the settings of a `Link` or a `StaleLink`. Real processes redeliver nothing.
-    "one link": Action(_one_link, "mend"),
-    "stale": Action(_stale_link, "mend"),
+    "one link": Action(_one_link, "mend", kind=FaultKindName.LINK),
+    "stale": Action(_stale_link, "mend", kind=FaultKindName.LINK),
     # This takes a message type, a source, a destination and a count.
-    "drop": Action(_drop, "mend"),
+    "drop": Action(_drop, "mend", kind=FaultKindName.DROP),
     # These take a list of nodes, and choose the one that has recently sent the most messages, or the first one on real
     # processes. "isolate busiest" also takes the number of other nodes that join its side.
-    "crash busiest": Action(_crash_busiest, "mend", without_node=_candidates_without),
-    "isolate busiest": Action(_isolate_busiest, "heal", without_node=_candidates_without),
+    "crash busiest": Action(_crash_busiest, "mend", without_node=_candidates_without, kind=FaultKindName.CRASH),
+    "isolate busiest": Action(_isolate_busiest, "heal", without_node=_candidates_without, kind=FaultKindName.PARTITION),
     # This takes a node and settings for its clock.
-    "skew": Action(_skew),
+    "skew": Action(_skew, kind=FaultKindName.SKEW),
     # These take no arguments.
     "heal": Action(_do_nothing, ends_fault=True),
     "mend": Action(_do_nothing, ends_fault=True),

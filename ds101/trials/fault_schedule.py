@@ -23,12 +23,22 @@ from random import Random
 from typing import Any
 
 from ds101.errors import Mistake
+from ds101.trials.arguments import (
+    check_count,
+    check_function,
+    check_list,
+    check_number,
+    check_random,
+    invalid,
+    tolerable,
+)
 from ds101.trials.fault_actions import CRASH_POINTS, EndFault, action_of, injection
 from ds101.trials.fault_event import FaultEvent as FaultEvent  # Re-exported for code that defines its own fault kinds.
 from ds101.units import Seconds
 from ds101.world import World
 
 OUTAGE = 0.05  # Seconds that each node is down during a rolling restart.
+KINDS_REMEDY = "Use a flat list of fault kinds from ds101.trials.fault_schedule, such as [kill, cut]."
 
 
 @dataclass(frozen=True)
@@ -107,6 +117,9 @@ def stop(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[Fau
 
 def kill_at(*types: str) -> FaultKind:
     """Return a fault kind that crashes a node before, during or after an event of these types, and restarts it."""
+    with tolerable():
+        if not types or not all(isinstance(name, str) for name in types):
+            raise invalid("types", types, 'Pass the names of message or timer types, as in kill_at("Vote").')
 
     def crash_at_event(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
         verb, effects = random.choice(list(CRASH_POINTS)), (random.randint(1, 4),)
@@ -173,9 +186,19 @@ def draw_faults(
     Returns:
         The schedule, with its events in time order.
     """
+    with tolerable():
+        check_random(random)
+        _check_nodes(nodes)
+        check_number("seconds", seconds)
+        if down is not None:
+            check_count("down", down)
+        if not isinstance(kinds, Iterable):
+            raise invalid("kinds", kinds, KINDS_REMEDY)
     steps: list[FaultEvent] = []
     last = 0
-    for kind in kinds:
+    for index, kind in enumerate(kinds):
+        with tolerable():
+            check_function(f"kinds[{index}]", kind, KINDS_REMEDY, parameters=3)
         drawn = list(kind(random, nodes, seconds))
         for number in sorted({step.fault for step in drawn}):
             last += 1
@@ -183,6 +206,13 @@ def draw_faults(
             if _within_down_limit([*steps, *fault], len(nodes) if down is None else down):
                 steps += fault
     return FaultSchedule(tuple(sorted(steps, key=lambda step: (step.at, step.fault))), seconds)
+
+
+def _check_nodes(nodes: Sequence[str]) -> None:
+    remedy = 'Use a list of node names, such as ["n1", "n2"].'
+    check_list("nodes", nodes, str, remedy)
+    if not nodes:
+        raise invalid("nodes", nodes, remedy)
 
 
 @dataclass(frozen=True)
@@ -212,6 +242,11 @@ def draw_fault_schedule(
     """
     # Changing this string would change the schedule that every existing seed produces.
     random, budget = Random(f"bad day {seed}"), budget or FaultBudget()
+    with tolerable():
+        if not isinstance(budget, FaultBudget):
+            raise invalid("budget", budget, "Use a FaultBudget, such as FaultBudget(crashes=4).")
+        for name in ("crashes", "pauses", "partitions", "links"):
+            check_count(name, getattr(budget, name))
     cuts, noises = [cut_either_way] * budget.partitions, [noise] * budget.links
     kinds = [*[kill] * budget.crashes, *[stop] * budget.pauses, *cuts, *noises]
     return draw_faults(random, nodes, seconds, kinds, budget.down)
@@ -224,6 +259,8 @@ def random_interval(random: Random, seconds: Seconds) -> tuple[Seconds, Seconds]
 
 
 def _sides(random: Random, nodes: Sequence[str]) -> tuple[list[str], list[str]]:
+    if len(nodes) < 2:
+        raise invalid("nodes", nodes, "A partition needs at least two nodes, so add one or leave out this fault kind.")
     shuffled = sorted(nodes, key=lambda _: random.random())
     size = random.randrange(1, len(nodes))
     return sorted(shuffled[:size]), sorted(shuffled[size:])

@@ -20,6 +20,8 @@ from dataclasses import dataclass
 from math import inf
 from typing import Any
 
+from ds101.model.attribute_names import unused_names_allowed
+from ds101.model.known_names import PARTICIPANT
 from ds101.trace import Event, Trace
 from ds101.units import Seconds
 from ds101.world.faults import Held, Link, Partition, StaleLink, bounds
@@ -57,6 +59,7 @@ class FaultTimeline:
     def __init__(self, trace: Trace, margin: Seconds = 0.0) -> None:
         self.nodes, self.margin = tuple(event.node for event in trace if event.kind == "start"), margin
         self.last_change: Seconds = 0.0  # The last time that a fault began or ended.
+        self._known = trace.known
         self._down: dict[str, list[Span]] = {}
         self._links: list[tuple[str, LinkFault, Span]] = []
         self._lost: list[Span] = []
@@ -94,6 +97,9 @@ class FaultTimeline:
 
     def runs(self, node: str, begin: Seconds, end: Seconds) -> bool:
         """Return whether a node was running throughout the interval."""
+        # A misspelled name would always be running. A lab's property must not fail for that, because it is graded.
+        if node not in self.nodes and not unused_names_allowed():
+            self._known.check(PARTICIPANT, node)
         return not self._any_overlaps(self._down.get(node, ()), begin, end)
 
     def connected(self, a: str, b: str, begin: Seconds, end: Seconds) -> bool:

@@ -16,6 +16,10 @@ from dataclasses import dataclass, replace
 from random import Random
 from typing import Any, NamedTuple
 
+from ds101.errors import Mistake
+from ds101.model.messages import Message
+from ds101.trials.arguments import invalid, tolerable
+from ds101.trials.fault_actions import FaultKindName
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.scales import log_uniform, subset
@@ -47,11 +51,17 @@ class FaultType:
             own number.
         targets: The nodes, or for a link fault the pairs of endpoints, that may be affected. The default is all.
         on_links: Whether this is a link fault. Such a fault often lasts for a whole trial.
+        kind: The kind under which evidence counts these faults. A custom type needs none.
     """
 
     events: Events
     targets: tuple[Any, ...] = ()
     on_links: bool = False
+    kind: FaultKindName | None = None
+
+    def __repr__(self) -> str:
+        targets = f" of {', '.join(map(str, self.targets))}" if self.targets else ""
+        return f"<fault type: {self.kind or 'custom'}{targets}>"
 
     def among(self, *nodes: str) -> FaultType:
         """Restrict a crash, pause or partition to these nodes. A partition may also include clients."""
@@ -134,7 +144,7 @@ def link_fault(settings: Callable[[Random, Window], dict[str, Any]], verb: str =
         for number, pair in enumerate(subset(random, pairs)):
             yield from begin_and_end(window.begin, window.end, verb, *pair, *drawn, number=number)
 
-    return FaultType(events, on_links=True)
+    return FaultType(events, on_links=True, kind=FaultKindName.LINK)
 
 
 def _loss(random: Random, _: Window) -> dict[str, Any]:
@@ -167,6 +177,12 @@ def _redelivery(loss: float) -> FaultType:
 
 def message_loss(*types: type) -> FaultType:
     """Return a type of fault that drops the next few messages of one of these types from one node."""
+    with tolerable():
+        if not types:
+            raise Mistake("message_loss() needs at least one message class, as in message_loss(Vote).")
+        for message_type in types:
+            if not (isinstance(message_type, type) and issubclass(message_type, Message)):
+                raise invalid("type", message_type, "Pass the message classes themselves, as in message_loss(Vote).")
 
     def events(random: Random, nodes: Sequence[str], window: Window) -> Iterator[FaultEvent]:
         type_name = random.choice(types).__name__
@@ -174,18 +190,18 @@ def message_loss(*types: type) -> FaultType:
         count = random.choice((1, 1, 2, 5, 1000))
         return begin_and_end(window.begin, window.end, "drop", type_name, sender, ANY_NODE, count)
 
-    return FaultType(events)
+    return FaultType(events, kind=FaultKindName.DROP)
 
 
-CRASH = FaultType(_one_node("crash"))
-PAUSE = FaultType(_one_node("pause"))
-CRASH_LOOP = FaultType(_crash_loop)  # A node crashes again while it is still recovering.
-BLACKOUT = FaultType(_blackout)  # All nodes crash at once.
-PARTITION = FaultType(_partition("partition"))
-ONE_WAY_PARTITION = FaultType(_partition("one-way partition"))
+CRASH = FaultType(_one_node("crash"), kind=FaultKindName.CRASH)
+PAUSE = FaultType(_one_node("pause"), kind=FaultKindName.PAUSE)
+CRASH_LOOP = FaultType(_crash_loop, kind=FaultKindName.CRASH)  # A node crashes again while it is still recovering.
+BLACKOUT = FaultType(_blackout, kind=FaultKindName.CRASH)  # All nodes crash at once.
+PARTITION = FaultType(_partition("partition"), kind=FaultKindName.PARTITION)
+ONE_WAY_PARTITION = FaultType(_partition("one-way partition"), kind=FaultKindName.PARTITION)
 # The node that has sent the most messages recently is usually the leader, if the protocol has one.
-ISOLATE_BUSIEST = FaultType(_isolate_busiest)
-CRASH_BUSIEST = FaultType(_crash_busiest)
+ISOLATE_BUSIEST = FaultType(_isolate_busiest, kind=FaultKindName.PARTITION)
+CRASH_BUSIEST = FaultType(_crash_busiest, kind=FaultKindName.CRASH)
 
 LOSS = link_fault(_loss)
 DUPLICATION = link_fault(_duplication)

@@ -31,18 +31,21 @@ from dataclasses import dataclass
 from math import sqrt
 from random import Random
 
+from ds101.trials.arguments import check_count, check_function, check_number, check_random, invalid, tolerable
 from ds101.trials.crash_search import CrashSearch
 from ds101.trials.fault_types import FaultType
 from ds101.trials.outage_search import OutageSearch
 from ds101.trials.planning import Size, plan_trial, swarm
 from ds101.trials.scales import on_log_scale, size_at, subset
 from ds101.trials.system import System
+from ds101.trials.system_validation import SystemChecker
 from ds101.trials.trial import Run, Trial
 
 RAMP_TRIALS = 8  # The sizes of the first trials are scaled down, so that a simple bug gets a small counterexample.
 # Sizes follow a low-discrepancy sequence, which covers each range more evenly than independent random draws would.
 STEPS = (sqrt(2), sqrt(3), sqrt(5), sqrt(7))
 FAULT_FREE_INTERVAL = 16  # One in this many new trials has no generated faults, beginning with the first.
+SYSTEM_REMEDY = "Pass a function that takes a random generator and returns a System, as in lambda random: System(...)."
 
 Search = CrashSearch | OutageSearch
 
@@ -67,7 +70,16 @@ class TrialGenerator:
     outage_share: float = 0.0
 
     def __call__(self, random: Random, size: int = 1) -> GeneratedTrials:
-        """Return an iterator over `size * count` trials."""
+        """Return an iterator over `size * count` trials. It raises `Mistake` if it draws an invalid system."""
+        with tolerable():
+            check_function("system", self.system, SYSTEM_REMEDY)
+            check_number("count", self.count, finite=False)
+            check_number("size", size, finite=False)
+            for name, share in (("crash_share", self.crash_share), ("outage_share", self.outage_share)):
+                check_number(name, share)
+                if share > 1:
+                    raise invalid(name, share, "Use a share of the trials, from 0 to 1.")
+            check_random(random)
         return GeneratedTrials(self, random, size * self.count)
 
 
@@ -78,6 +90,7 @@ class GeneratedTrials(Iterator[Trial]):
         self._generator = generator
         self._random = random
         self._left = count
+        self._checker = SystemChecker()
         shares: dict[Search, float] = {
             CrashSearch(random): generator.crash_share,
             OutageSearch(random): generator.outage_share,
@@ -90,6 +103,7 @@ class GeneratedTrials(Iterator[Trial]):
 
     def __next__(self) -> Trial:
         if self._left <= 0:
+            self._checker.finish()
             raise StopIteration
         self._left -= 1
         self._latest = self._repeated_trial() or self._new_trial()
@@ -98,6 +112,8 @@ class GeneratedTrials(Iterator[Trial]):
 
     def observe(self, run: Run) -> None:
         """Learn the crash sites and messages from the run of the most recent trial."""
+        if not isinstance(run, Run):
+            raise invalid("run", run, "Pass the result of trial.run(nodes).")
         if self._latest is not None:
             for search in self._shares:
                 search.observe(*self._latest, run)
@@ -114,6 +130,7 @@ class GeneratedTrials(Iterator[Trial]):
     def _new_trial(self) -> tuple[System, Trial]:
         random = self._random
         system = self._generator.system(random)
+        self._checker.check(system)
         self._new += 1
         size = self._next_size(system)
         if self._new > 1:
@@ -153,9 +170,20 @@ class FullTrials:
     count: int = 1
 
     def __call__(self, random: Random, size: int = 1) -> Iterator[Trial]:
-        """Yield `size * count` trials."""
-        for _ in range(size * self.count):
+        """Return an iterator over `size * count` trials. It raises `Mistake` if it draws an invalid system."""
+        with tolerable():
+            check_function("system", self.system, SYSTEM_REMEDY)
+            check_count("count", self.count)
+            check_count("size", size)
+            check_random(random)
+        return self._trials(random, size * self.count)
+
+    def _trials(self, random: Random, count: int) -> Iterator[Trial]:
+        checker = SystemChecker()
+        for _ in range(count):
             system = self.system(random)
+            checker.check(system)
             types = random.sample(system.faults, min(system.max_faults, len(system.faults)))
             largest = Size(system.max_operations, system.max_clients, len(types), system.max_outage)
             yield plan_trial(random, system, largest, types)
+        checker.finish()

@@ -18,6 +18,7 @@ import msgspec
 
 from ds101.model.messages import Message
 from ds101.trace import Event, Trace
+from ds101.trials.arguments import invalid
 from ds101.units import Seconds
 
 STEP = 0.01  # Seconds between events that have no explicit time.
@@ -32,6 +33,8 @@ class TraceBuilder:
     """
 
     def __init__(self, nodes: Sequence[str] = ("n1", "n2", "n3"), delay: Seconds = STEP) -> None:
+        if isinstance(nodes, str | int):
+            raise invalid("nodes", nodes, 'Use a list of node names, such as ["n1", "n2"].')
         self.nodes, self.delay = tuple(nodes), delay
         self.events: list[Event] = []
 
@@ -68,6 +71,8 @@ class TraceBuilder:
         Returns:
             The id of the delivery, or of the send if the message does not arrive.
         """
+        if isinstance(message, type | str):
+            raise invalid("message", message, "Pass an instance of a message class, such as Ping().")
         fields = {"src": src, "dst": dst, "type": type(message).__name__, "body": msgspec.to_builtins(message)}
         sent = self.event("send", src, at, **known, **fields)
         return self.event("deliver", dst, self.events[-1].at + self.delay, cause=sent, **fields) if arrives else sent

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 import msgspec
 
 from ds101.checks.result import CheckResult
+from ds101.errors import NodeError
 from ds101.explorer import replay
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
@@ -28,9 +29,9 @@ from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
 from ds101.shrink import shrink_sequence
 from ds101.trace import Event, Trace, base_name
-from ds101.trials.evaluation import Check, evaluate, same_rule
+from ds101.trials.evaluation import Check, evaluate, same_rule, trial_check
 from ds101.trials.shrink_budget import ShrinkBudget
-from ds101.trials.trial import Nodes, Run, Trial
+from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial
 from ds101.verdict import Verdict
 from ds101.world.effects import TimerKey
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
@@ -60,19 +61,22 @@ class Ordering:
     answer: CheckResult
 
 
-def shortest_ordering(trial: Trial, nodes: Nodes, check: Check) -> Ordering | None:
+def shortest_ordering(trial: Trial, nodes: Nodes, check: Check, *, allow_exceptions: bool = False) -> Ordering | None:
     """Reduce a failing trial to an interleaving from which no step can be removed.
 
     Args:
         trial: A trial that fails the check.
         nodes: A node class, or a mapping from node names to classes.
         check: A safety property. A liveness check is unsuitable, because an interleaving may stop at any point.
+        allow_exceptions: Whether an error in a handler is left to the check, as for `first_failure`.
 
     Returns:
-        The interleaving. It is None if the run is too long, or if the failure depends on times, link faults or a crash
-        in the middle of a handler, none of which an interleaving from this search can express.
+        The interleaving. It is None if the run is too long, or if the failure depends on times, link faults, a crash
+        in the middle of a handler or an exception, none of which an interleaving from this search can express.
     """
-    run = trial.run(nodes)
+    check_failing_trial(trial, nodes)
+    check = trial_check(check, allow_exceptions)
+    run = trial.run_unchecked(nodes)
     return ordering_of(trial, run, nodes, same_rule(check, evaluate(check, run)), ShrinkBudget())
 
 
@@ -88,7 +92,8 @@ def replayed_ordering(trial: Trial, nodes: Nodes, schedule: str) -> Run:
     """Replay a schedule with a trial's nodes and clients. Raise `Mistake` if one of its steps is not possible."""
     classes = trial.classes(nodes)
     witness = replay(classes, schedule, clients=trial.clients)
-    return _run_of(witness.trace, witness.view, discover_types(*classes.values()), classes, trial)
+    run = _run_of(witness.trace, witness.view, discover_types(*classes.values()), classes, trial)
+    return replace(run, error=NodeError(witness.error)) if witness.error else run
 
 
 def _run_of(trace: Trace, view: View, types: TypeRegistry, classes: Mapping[str, type[Node]], trial: Trial) -> Run:

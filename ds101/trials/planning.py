@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from random import Random
 from typing import NamedTuple
 
 from ds101.history import Call
+from ds101.trials.fault_actions import FaultKindName
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import log_uniform, subset
 from ds101.trials.system import Operation, System, Turn
-from ds101.trials.trial import TimedCall, Trial
+from ds101.trials.trial import ANY_FAULT, Declaration, TimedCall, Trial
 from ds101.units import Seconds
 
 NAMES = ("ada", "bob", "eve")
@@ -84,8 +86,18 @@ def plan_trial(random: Random, system: System, size: Size, types: Sequence[Fault
         settings=system.settings,
         settle=system.settle,
         audit=system.audit,
+        declared=_declaration(system),
     )
     return with_faults(trial, [system.fixed_faults, *faults])
+
+
+def _declaration(system: System) -> Declaration:
+    # A lab's system is used even if it is invalid, so its lists may hold anything.
+    kinds = {getattr(fault_type, "kind", None) or ANY_FAULT for fault_type in system.faults or ()}
+    if system.crashable:
+        kinds.add(FaultKindName.CRASH_IN_HANDLER)
+    crashable = tuple(name for name in system.names if name in system.crashable_nodes)
+    return Declaration(tuple(sorted(map(str, kinds))), crashable)
 
 
 def with_faults(trial: Trial, faults: Iterable[Sequence[FaultEvent]]) -> Trial:
@@ -185,6 +197,11 @@ def _times(random: Random, system: System, count: int, edges: Sequence[Seconds],
         at = min(end, max(system.warm_up, at))
         times.append(round(at, 6))
     return sorted(times)
+
+
+def is_generated_client(name: str) -> bool:
+    """Return whether a generated trial can have a client with this name."""
+    return name in NAMES or re.fullmatch(r"c[1-9]\d*", name) is not None
 
 
 def _client_names(random: Random, count: int) -> Sequence[str]:

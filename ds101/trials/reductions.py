@@ -15,6 +15,7 @@ import msgspec
 
 from ds101.history import Call
 from ds101.model.messages import encode
+from ds101.trials.arguments import check_count, check_function, invalid
 from ds101.trials.fault_actions import CRASH_AT, action_of
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.trial import Run, Trial, Workload
@@ -47,6 +48,16 @@ class ShrinkRules:
 
 
 ANY_SIZE = ShrinkRules(min_nodes=1)
+
+
+def check_rules(rules: object) -> None:
+    """Raise `Mistake` unless the value is a valid `ShrinkRules`."""
+    if not isinstance(rules, ShrinkRules):
+        raise invalid("rules", rules, "Use ShrinkRules, such as ShrinkRules(min_nodes=3).")
+    if rules.min_nodes is not None:
+        check_count("min_nodes", rules.min_nodes)
+    check_function("simpler", rules.simpler, "Use a function that takes a trial and yields simpler ones.")
+    check_function("is_legal", rules.is_legal, "Use a function of the original and the smaller trial.", parameters=2)
 
 
 def parts_of(trial: Trial) -> list[Part]:

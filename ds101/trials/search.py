@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from ds101.checks.result import CheckResult, inconclusive
-from ds101.errors import MessageStorm
+from ds101.errors import Inconclusive, Mistake
 from ds101.model.known_names import KnownNames, deferring_unknown_names
-from ds101.trials.evaluation import Check, evaluate
+from ds101.trials.arguments import invalid
+from ds101.trials.evaluation import Check, evaluate, trial_check
+from ds101.trials.evidence import Evidence, evidence_of
 from ds101.trials.generator import GeneratedTrials
-from ds101.trials.trial import Nodes, Trial
+from ds101.trials.handler_errors import NoError
+from ds101.trials.one_way import ObservedRun, count_one_way, requests_had_effect
+from ds101.trials.trial import NO_DECLARATION, Nodes, Run, Trial
 from ds101.verdict import Verdict
 
 __all__ = ["Check", "Found", "first_failure"]
+
+TRIALS_REMEDY = "Pass a list of trials, or call a generator, as in TrialGenerator(system, 100)(Random(1))."
 
 
 @dataclass(frozen=True)
@@ -23,59 +29,139 @@ class Found:
     Attributes:
         tried: The number of trials that ran.
         trial: The first trial that failed, or None.
-        answer: The check's result for that trial, or its worst result if no trial failed.
+        answer: The result for that trial. If no trial failed, it is the reason that the search is inconclusive, or
+            else the result for the first trial that passed.
+        evidence: What the trials exercised.
     """
 
     tried: int
     trial: Trial | None
     answer: CheckResult
+    evidence: Evidence = field(default_factory=Evidence)
 
     @property
     def verdict(self) -> Verdict:
-        """The worst verdict of any trial: `BROKEN` is worse than `INCONCLUSIVE`, which is worse than `HOLDS`."""
+        """`BROKEN` if a trial failed, `INCONCLUSIVE` if one was undecided or they tested nothing, or else `HOLDS`."""
         return self.answer.verdict
 
     def __bool__(self) -> bool:
+        if self.verdict is Verdict.INCONCLUSIVE:
+            raise Inconclusive(f"Inconclusive is neither true nor false. {self.answer.headline}".strip())
         return bool(self.verdict)
 
     def __repr__(self) -> str:
-        return f"<{self.verdict.value} after {self.tried} trial{'' if self.tried == 1 else 's'}>"
+        summary = f"{self.verdict.value} after {self.tried} trial{'' if self.tried == 1 else 's'}"
+        if self.verdict is Verdict.HOLDS:
+            return f"<{summary}: {self.evidence}>"
+        if self.verdict is Verdict.INCONCLUSIVE or isinstance(self.answer.rule, NoError):
+            return f"<{summary}: {' '.join(self.answer.headline.split())}>"
+        return f"<{summary}>"
 
 
-def first_failure(nodes: Nodes, check: Check, trials: Iterable[Trial]) -> Found:
-    """Run trials until one fails the check.
+def first_failure(nodes: Nodes, check: Check, trials: Iterable[Trial], *, allow_exceptions: bool = False) -> Found:
+    """Run trials until one fails the check, or until a handler raises an exception, gets stuck or is missing.
+
+    The result is inconclusive if the trials tested nothing, for example because no call completed or none of the
+    declared faults occurred. It is also inconclusive if a trial ends in a `MessageStorm`, or if the check is
+    inconclusive for a trial that gave it something to check.
 
     Args:
         nodes: A node class, or classes by name.
-        check: A function of a `Run` that returns a bool, a `Verdict` or a `CheckResult`. If a handler raised an
-            exception, it is in `run.error`, and the check decides what that means.
-        trials: The trials to run. A trial that ends in a `MessageStorm` is inconclusive unless it fails the check.
+        check: A function of a `Run` that returns a bool, a `Verdict` or a `CheckResult`.
+        trials: The trials to run.
+        allow_exceptions: True if an error in a handler does not break a trial. The error still ends the run early, and
+            the check finds it in `run.error`.
 
     Returns:
-        The verdict, with the trial that failed, if any.
+        The verdict and its evidence, with the trial that failed, if any.
 
     Raises:
-        Mistake: If the check returns something else, or if the check or a fault names a node or a client that is in
-            none of the trials.
+        Mistake: If an argument or a trial is invalid, if the check returns something else, or if the check or a fault
+            names a node or a client that is in none of the trials.
     """
-    worst: CheckResult | None = None
-    tried = 0
+    tally = _Tally(trial_check(check, allow_exceptions))
+    if not isinstance(trials, Iterable):
+        raise Mistake(f"trials must be an iterable of trials, but it is a {type(trials).__name__}. {TRIALS_REMEDY}")
     node_names: set[str] = set()
     client_names: set[str] = set()
     with deferring_unknown_names() as unmatched:
-        for tried, trial in enumerate(trials, start=1):
+        for index, trial in enumerate(trials):
+            if not isinstance(trial, Trial):
+                raise invalid(f"trials[{index}]", trial, TRIALS_REMEDY)
             run = trial.run(nodes)
             if isinstance(trials, GeneratedTrials):
                 trials.observe(run)
-            answer = evaluate(check, run)
+            answer = tally.add(trial, run)
             if answer.verdict is Verdict.BROKEN:
-                return Found(tried, trial, answer)
-            if isinstance(run.error, MessageStorm):
-                answer = inconclusive(f"Trial {tried} did not finish. {run.error}")
-            if worst is None or answer.verdict is Verdict.INCONCLUSIVE:
-                worst = answer
+                return Found(index + 1, _on_its_own(trial), answer, tally.evidence)
             node_names.update(run.classes)
             client_names.update(trial.clients)
     for role, name in sorted(unmatched, key=str):
         KnownNames(tuple(node_names), tuple(client_names)).check(role, name)
-    return Found(tried, None, inconclusive("There were no trials.") if worst is None else worst)
+    return Found(tally.evidence.trials, None, tally.conclusion(), tally.evidence)
+
+
+def _on_its_own(trial: Trial) -> Trial:
+    """Detach a trial from its system, so that it can pass as a regression test without the system's other faults."""
+    return trial if trial.declared == NO_DECLARATION else replace(trial, declared=NO_DECLARATION)
+
+
+class _Tally:
+    """The results of a check in the trials so far."""
+
+    def __init__(self, check: Check) -> None:
+        self.evidence = Evidence()
+        self._check = check
+        self._passed: CheckResult | None = None
+        self._undecided: CheckResult | None = None  # This trial may hide a violation.
+        self._empty: CheckResult | None = None  # This trial was inconclusive, and none of its calls completed.
+        self._unseen: CheckResult | None = None  # The situation that the check is about did not occur in this trial.
+        self._saw_one_way_effect = False
+
+    def add(self, trial: Trial, run: Run) -> CheckResult:
+        """Check a run, record its evidence, and return its result."""
+        evidence = evidence_of(trial, run)
+        one_way = count_one_way(run)
+        answer = self._evaluate_one_way(run) if one_way and not evidence.completed else evaluate(self._check, run)
+        is_inconclusive = answer.verdict is Verdict.INCONCLUSIVE and not evidence.abandoned
+        self.evidence += replace(evidence, one_way=one_way, inconclusive=int(is_inconclusive))
+        if evidence.abandoned:
+            self._undecided = inconclusive(f"Trial {self.evidence.trials} did not finish. {run.error}")
+        elif not is_inconclusive:
+            self._passed = answer if self._passed is None else self._passed
+        elif answer.unseen:
+            self._unseen = answer
+        elif not evidence.completed:
+            self._empty = answer
+        else:
+            self._undecided = answer
+        return answer
+
+    def _evaluate_one_way(self, run: Run) -> CheckResult:
+        observed = ObservedRun.of(run)
+        answer = evaluate(self._check, observed)
+        self._saw_one_way_effect |= observed.was_inspected and requests_had_effect(run)
+        return answer
+
+    def conclusion(self) -> CheckResult:
+        """Return the result of a search in which no trial failed."""
+        evidence = self.evidence
+        if self._undecided is not None:
+            return self._with_counts(self._undecided)
+        # If the check did not look at their effects, one-way requests are just calls that never completed.
+        judged = evidence if self._saw_one_way_effect else replace(evidence, one_way=0)
+        if reason := judged.why_insufficient():
+            errors = f" An exception ended {evidence.exceptions} of the trials." if evidence.exceptions else ""
+            return inconclusive(f"{reason}{errors}")
+        # A fault can keep all calls of a small trial from completing, which says nothing against the other trials.
+        if self._empty is not None and (self._passed is None or not evidence.completed):
+            return self._with_counts(self._empty)
+        if self._passed is not None:
+            return self._passed
+        assert self._unseen is not None
+        return self._with_counts(self._unseen)
+
+    def _with_counts(self, answer: CheckResult) -> CheckResult:
+        evidence = self.evidence
+        counts = f"({evidence.abandoned} abandoned, {evidence.inconclusive} inconclusive)"
+        return replace(answer, headline=f"{answer.headline} {counts}".lstrip())

@@ -12,6 +12,7 @@ from typing import Self
 from ds101.errors import MessageStorm, Mistake, NodeError
 from ds101.processes.progress import ProgressLine
 from ds101.simulation import Simulation
+from ds101.trials.handler_errors import TrialSimulation
 from ds101.trials.trial import MAX_EVENTS, Classes, Nodes, Run, Trial
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, HandlerStuck, handler_timeout
 
@@ -73,13 +74,13 @@ class ShrinkBudget:
         self._max_bytes = min(MAX_BYTES, max(MIN_BYTES, GROWTH * self._bytes_in_last_run))
 
     def run(self, trial: Trial, nodes: Nodes, *, watch: bool) -> Run | None:
-        """Run a trial. Return None if its nodes cannot start, get stuck or exceed the limits."""
+        """Run a trial. Return None if its nodes are invalid, get stuck or exceed the limits."""
         simulations: list[Simulation] = []
 
         def simulate(classes: Classes, n: int | None, seed: int) -> Simulation:
             events, size = self._max_events, self._max_bytes
             simulations.append(
-                Simulation(
+                TrialSimulation(
                     classes, n, seed=seed, latency=trial.latency, watch=watch, most_events=events, most_bytes=size
                 )
             )
@@ -89,7 +90,7 @@ class ShrinkBudget:
         self.spend(SETUP_EVENTS)
         try:
             with handler_timeout(MIN_HANDLER_TIMEOUT):
-                run = trial.run(nodes, simulate)
+                run = trial.run_unchecked(nodes, simulate)
         except (Mistake, NodeError, HandlerStuck) as error:
             self.notice(error)
             return None

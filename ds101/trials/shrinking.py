@@ -13,10 +13,11 @@ from ds101.checks.result import CheckResult
 from ds101.shrink import shrink_sequence
 from ds101.trace import Trace
 from ds101.trials import reductions
-from ds101.trials.evaluation import Check, evaluate, same_rule
+from ds101.trials.arguments import check_number
+from ds101.trials.evaluation import Check, evaluate, same_rule, trial_check
 from ds101.trials.reductions import ANY_SIZE, Part, ShrinkRules
 from ds101.trials.shrink_budget import MAX_RUNS, ShrinkBudget
-from ds101.trials.trial import Nodes, Run, Trial
+from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial
 from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
 
@@ -156,7 +157,9 @@ class Shrinker:
         return run, (len(run.trace), len(self._shown(answer, run.trace)))
 
 
-def shrink_trial(trial: Trial, nodes: Nodes, check: Check, most_runs: int = MAX_RUNS) -> Trial:
+def shrink_trial(
+    trial: Trial, nodes: Nodes, check: Check, most_runs: int = MAX_RUNS, *, allow_exceptions: bool = False
+) -> Trial:
     """Find a smaller trial that breaks the same rule of a check. A long search shows its progress.
 
     Args:
@@ -164,12 +167,15 @@ def shrink_trial(trial: Trial, nodes: Nodes, check: Check, most_runs: int = MAX_
         nodes: A node class, or a mapping from node names to classes.
         check: A function of a `Run`, as for `first_failure`.
         most_runs: The maximum number of trials to run. The search also ends after 500,000 events in total.
+        allow_exceptions: Whether an error in a handler is left to the check, as for `first_failure`.
 
     Returns:
         The smallest failing trial that was found.
     """
+    check_failing_trial(trial, nodes)
+    check_number("most_runs", most_runs, finite=False)
     with ShrinkBudget(runs=most_runs) as budget:
-        shrinker = Shrinker(trial, nodes, check, budget)
+        shrinker = Shrinker(trial, nodes, trial_check(check, allow_exceptions), budget)
         shrinker.remove_in_bulk()
         shrinker.remove_one_by_one()
     return shrinker.trial

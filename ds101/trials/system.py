@@ -93,6 +93,11 @@ class System:
             return node_names(self.nodes)
         return list(self.nodes)
 
+    @property
+    def crashable_nodes(self) -> Sequence[str]:
+        """The names in `crashable`, which may also be a single name."""
+        return [self.crashable] if isinstance(self.crashable, str) and self.crashable else self.crashable or ()
+
 
 def node_names(n: int) -> list[str]:
     """Return the names that `n` nodes of one class have."""

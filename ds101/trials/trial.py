@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import base64
 import zlib
-from collections.abc import Callable, Generator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+from contextlib import nullcontext
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Protocol, runtime_checkable
 
@@ -17,29 +18,34 @@ import msgspec
 from ds101.errors import Mistake, NodeError
 from ds101.history import Call
 from ds101.model.attribute_names import AttributeNames, ReportingDict
-from ds101.model.known_names import deferring_unknown_names
+from ds101.model.known_names import NODE, KnownNames, deferring_unknown_names
 from ds101.model.messages import TypeRegistry, encode
 from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
 from ds101.simulation import Simulation
 from ds101.simulation.simulation import LATENCY
+from ds101.trials.arguments import check_function, check_list, check_number, invalid
 from ds101.trials.crash_sites import CrashSiteProbe
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.fault_timeline import longest_delay
+from ds101.trials.handler_errors import TrialSimulation
 from ds101.trials.run import Run as Run
 from ds101.trials.run import Sent as Sent
 from ds101.trials.run import Settings as Settings
+from ds101.trials.trial_validation import CLIENTS_REMEDY, EVENTS_REMEDY, FaultEventChecker, check_clients, check_latency
 from ds101.units import Seconds
 from ds101.world import World
 from ds101.world.faults import Link
 from ds101.world.name_validation import classes_by_name
+from ds101.world.watchdog import handler_timeout
 
 Classes = type[Node] | Mapping[str, type[Node]]
 Nodes = Classes | Callable[[Settings], Classes]  # A function builds the classes from a trial's settings.
 Workload = tuple[tuple[str, tuple[Call, ...]], ...]  # Each client's name and calls, in order.
 NO_FAULTS = FaultSchedule((), 0.0)
 MAX_EVENTS = 200_000  # A simulated run with more events counts as a message storm.
+ANY_FAULT = "fault"  # The kind of a custom fault type, which any fault that occurs may belong to.
 
 
 @runtime_checkable
@@ -60,6 +66,22 @@ class TimedCall(Call):
     at: Seconds = 0.0
 
 
+@dataclass(frozen=True)
+class Declaration:
+    """What the system of a generated trial declares. Any one trial has only some of these faults, or none.
+
+    Attributes:
+        fault_kinds: The kinds of fault that the system permits.
+        crashable: The nodes that may crash in the middle of a handler.
+    """
+
+    fault_kinds: tuple[str, ...] = ()
+    crashable: tuple[str, ...] = ()
+
+
+NO_DECLARATION = Declaration()
+
+
 @dataclass(frozen=True, init=False)
 class Trial:
     """The specification of a run.
@@ -75,6 +97,7 @@ class Trial:
         settings: Constants for the function that builds the nodes, if the trial is run with such a function.
         settle: How long to wait after all faults and operations have ended and all delayed messages have arrived.
         audit: Clients that make their calls after that, in the same form as `workload`.
+        declared: What the system declares, if the trial was generated. It does not affect the run.
 
     Raises:
         Mistake: If the mapping gives a client's calls as a generator, which could be used only once.
@@ -89,6 +112,7 @@ class Trial:
     settings: tuple[tuple[str, Any], ...] = ()
     settle: Seconds = 0.0
     audit: Workload = ()
+    declared: Declaration = field(default=NO_DECLARATION, compare=False)
 
     def __init__(
         self,
@@ -103,12 +127,12 @@ class Trial:
         settings: Settings | tuple[tuple[str, Any], ...] = (),
         settle: Seconds = 0.0,
         audit: Workload | Mapping[str, Sequence[Call]] = (),
+        declared: Declaration = NO_DECLARATION,
     ) -> None:
         # The old name must win, because `replace(trial, day=...)` also passes the trial's current `faults`.
         faults = faults if day is None else day
         vars(self).update(n=n, seed=seed, seconds=seconds, workload=_pairs(workload), faults=faults, latency=latency)
-        constants = tuple((name, _as_tuples(value)) for name, value in dict(settings).items())
-        vars(self).update(settings=constants, settle=settle, audit=_pairs(audit))
+        vars(self).update(settings=_constants(settings), settle=settle, audit=_pairs(audit), declared=declared)
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # Without this, a trial that an earlier release pickled would silently lose its faults.
@@ -137,8 +161,47 @@ class Trial:
 
         Returns:
             The run. If a handler raised an exception, the run's `error` describes it.
+
+        Raises:
+            Mistake: If a field of the trial is invalid, or if a call or a fault names an unknown node or type.
         """
-        make_world = world or partial(Simulation, latency=self.latency, watch=watch, most_events=MAX_EVENTS)
+        if world is not None and not callable(world):
+            raise invalid("world", world, "Pass the class itself, such as Cluster.")
+        self._check_fields(nodes)
+        built = self.build(nodes)
+        self._check_faults(built)
+        return self.run_unchecked(built, world, watch=watch)
+
+    def _check_fields(self, nodes: Nodes) -> None:
+        check_number("seconds", self.seconds)
+        check_number("settle", self.settle)
+        check_latency(self.latency)
+        if not isinstance(self.seed, int | float | str | None):
+            raise invalid("seed", self.seed, "Use an integer.")
+        check_clients("workload", self.workload)
+        check_clients("audit", self.audit)
+        if not isinstance(self.faults, FaultSchedule):
+            raise invalid("faults", self.faults, "Use FaultSchedule(events, seconds). Fault types belong in a System.")
+        check_list("FaultSchedule.steps", self.faults.steps, FaultEvent, EVENTS_REMEDY)
+        check_number("FaultSchedule.seconds", self.faults.seconds)
+        if callable(nodes) and not isinstance(nodes, type):
+            check_function("nodes", nodes, "Pass a node class, classes by name, or a function of the settings.")
+
+    def _check_faults(self, nodes: Nodes) -> None:
+        classes = self.classes(nodes)
+        for node in self.declared.crashable:
+            KnownNames(tuple(classes)).check(NODE, node)
+        checker = FaultEventChecker(classes, self.clients)
+        for event in self.faults.steps:
+            checker.check(event)
+
+    def run_unchecked(self, nodes: Nodes, world: Callable[..., World] | None = None, *, watch: bool = True) -> Run:
+        """Run the trial without validating it, because it is derived from a valid trial or belongs to a lab."""
+        with handler_timeout() if world is None else nullcontext():
+            simulation = partial(TrialSimulation, latency=self.latency, watch=watch, most_events=MAX_EVENTS)
+            return self._run_in(world or simulation, nodes)
+
+    def _run_in(self, make_world: Callable[..., World], nodes: Nodes) -> Run:
         # A fault may name a client that is not in this trial. `first_failure` raises an error for such a name only if
         # the client is in none of the trials.
         nodes, probe = self.build(nodes), CrashSiteProbe(self.faults.steps)
@@ -168,7 +231,7 @@ class Trial:
                 world.wait(max(0.0, probe.last_restart - now(), self._remaining_delay(world)) + self.settle)
                 world.run({name: _steps_of(calls, lambda: now() - began) for name, calls in self.audit})
         except NodeError as error:
-            return error
+            return _unreported_error(world) or error
         return None
 
     def _remaining_delay(self, world: World) -> Seconds:
@@ -211,6 +274,34 @@ class Trial:
         )
 
 
+def check_failing_trial(trial: object, nodes: Nodes) -> None:
+    """Raise `Mistake` unless the value is a valid trial. Its faults may name nodes that only other trials have."""
+    if trial is None:
+        raise Mistake("The trial is None. found.trial is None unless a trial failed, so check found.verdict first.")
+    if not isinstance(trial, Trial):
+        raise invalid("trial", trial, "Pass a Trial, such as found.trial.")
+    trial._check_fields(nodes)
+    if trial.faults.steps:
+        with deferring_unknown_names():
+            trial._check_faults(nodes)
+
+
+def _unreported_error(world: World) -> NodeError | None:
+    """Return an earlier error that no client was waiting for, which would otherwise be raised when the world closes."""
+    try:
+        world._engine.raise_pending_errors()
+    except NodeError as error:
+        return error
+    return None
+
+
+def _constants(settings: Any) -> tuple[tuple[str, Any], ...]:
+    try:
+        return tuple((name, _as_tuples(value)) for name, value in dict(settings).items())
+    except (TypeError, ValueError):
+        raise invalid("settings", settings, 'Use a dict of constants, such as {"TIMEOUT": 0.1}.') from None
+
+
 def _as_json(workload: Workload) -> list[Any]:
     def fields(call: Call) -> list[Any]:
         timing = [call.timeout, call.after, *([call.at] if isinstance(call, TimedCall) else [])]
@@ -235,6 +326,8 @@ def _pairs(workload: Workload | Mapping[str, Sequence[Call]]) -> Workload:
 def _calls(client: str, steps: Any) -> tuple[Call, ...]:
     if isinstance(steps, Generator):
         raise Mistake(f"The calls of {client} must be a list, not a generator, because a trial can run several times.")
+    if not isinstance(steps, Iterable):
+        raise invalid(f"workload[{client!r}]", steps, CLIENTS_REMEDY)
     return tuple(steps)
 
 
@@ -269,7 +362,7 @@ def trial_from(line: str, nodes: Nodes, default_settings: Settings | None = None
         )
         settings, settle, audit = rest or ((), 0.0, [])
         steps = tuple(FaultEvent(at, verb, _as_tuples(arguments), fault) for at, verb, arguments, fault in schedule[1])
-        trial = Trial(n, seed, seconds, latency=tuple(latency), faults=FaultSchedule(steps, schedule[0]))
+        trial = Trial(n, seed, seconds, latency=_as_tuples(latency), faults=FaultSchedule(steps, schedule[0]))
         trial = replace(trial, settings=settings or tuple((default_settings or {}).items()), settle=settle)
         types = discover_types(*trial.classes(nodes).values())
         return replace(trial, workload=_from_json(workload, types), audit=_from_json(audit, types))

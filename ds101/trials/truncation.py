@@ -7,7 +7,8 @@ from dataclasses import replace
 
 from ds101.history import History, Operation
 from ds101.trace import Trace
-from ds101.trials.evaluation import Check, evaluate, same_rule
+from ds101.trials.arguments import invalid
+from ds101.trials.evaluation import Check, evaluate, same_rule, validate_check
 from ds101.trials.fault_timeline import LINK_EVENTS, NODE_EVENTS, Span
 from ds101.trials.trial import Run
 from ds101.verdict import Verdict
@@ -24,6 +25,9 @@ def truncate_at_violation(run: Run, check: Check) -> Run:
         The shortest prefix that breaks the same rule as the whole run. It is the whole run if the failure does not
         depend on the events, as when the check reads the nodes' final states.
     """
+    if not isinstance(run, Run):
+        raise invalid("run", run, "Pass the result of trial.run(nodes).")
+    validate_check(check)
     low, high = 0, len(run.trace)  # The check passes after `low` events and fails after `high` events.
     answer = evaluate(check, _prefix(run, high))
     check = same_rule(check, answer)

@@ -8,13 +8,13 @@ student's code that raised it. `ds101.world.pending_errors.format_crash` writes 
 from __future__ import annotations
 
 import builtins
-import re
 from collections.abc import Callable
 from enum import Enum, auto
 from typing import TypeVar
 
 from ds101.errors import Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
 from ds101.labs.stages.harness_nodes import HarnessNodeError, ProtocolViolationError
+from ds101.trials.handler_errors import crash_exception, crash_signature
 
 Result = TypeVar("Result")
 
@@ -42,17 +42,6 @@ class Culprit(Enum):
     SOLUTION = auto()
     HARNESS = auto()
     UNKNOWN = auto()  # The solution is blamed only if the same error occurs again.
-
-
-def crash_signature(error: BaseException) -> tuple[str, str]:
-    """Return the name of the exception that a node crashed with, and the line of the student's code that raised it.
-
-    The values in the message are left out, so that the same bug compares equal in different runs.
-
-    >>> crash_signature(RuntimeError("n1 crashed with KeyError: 'x'. It happened in cell 3, line 4:  known['x']"))
-    ('KeyError', "cell 3, line 4:  known['x']")
-    """
-    return _crash_exception(error) or type(error).__name__, str(error).partition(" It happened in ")[2]
 
 
 def run_reliably(
@@ -107,7 +96,7 @@ def run_reliably(
 def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:
     """Attribute an error to a culprit, or return `default` if the error is not a node crash."""
     kind, place = crash_signature(error)
-    if _crash_exception(error) is None:
+    if crash_exception(error) is None:
         return default
     if kind in (SANDBOX_LOST, HarnessNodeError.__name__) or (real and _is_resource_error(kind)):
         return Culprit.HARNESS
@@ -116,11 +105,6 @@ def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:
     # The node crashed outside the student's code, for example because its sandbox was killed or timed out. A simulation
     # is deterministic, so it fails again if the solution is the cause. On real processes, a repeat proves nothing.
     return Culprit.HARNESS if real else Culprit.UNKNOWN
-
-
-def _crash_exception(error: BaseException) -> str | None:
-    match = re.search(r" crashed with (\w+)", str(error))
-    return match[1] if match else None
 
 
 def _is_resource_error(kind: str) -> bool:

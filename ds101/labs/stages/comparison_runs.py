@@ -13,10 +13,9 @@ from ds101.labs.specification import Lab, Parts, Property, find_lab
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.replay import Replay
 from ds101.labs.stages.simulation import SimulationStage
-from ds101.labs.stages.trial_runner import check_run
+from ds101.labs.stages.trial_runner import StageTrials, check_run
 from ds101.trace import Trace
 from ds101.trials import Trial
-from ds101.trials.generator import GeneratedTrials
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
 
@@ -54,15 +53,15 @@ def _task_properties(lab: Lab, failed: Property, parts: Parts) -> list[Property]
 
 
 def _runs_of(stage: SimulationStage, nodes: Nodes, properties: list[Property]) -> Iterator[ComparisonRun]:
-    trials = stage.trials(Random(f"comparison {stage.name}"), 1)
+    trials = StageTrials(stage.trials, Random(f"comparison {stage.name}"), 1, mistakes=[])
     for trial in islice((trial for trial in trials if trial.operations <= MAX_OPERATIONS), STAGE_TRIALS):
         yield partial(_perform, stage, nodes, trial, properties, trials)
 
 
 def _perform(
-    stage: SimulationStage, nodes: Nodes, trial: Trial, properties: list[Property], source: Iterator[Trial] | None
+    stage: SimulationStage, nodes: Nodes, trial: Trial, properties: list[Property], source: StageTrials | None
 ) -> tuple[Trace, bool]:
     run = stage.run(nodes, trial)
-    if isinstance(source, GeneratedTrials):
+    if source is not None:
         source.observe(run)
     return run.trace, any(check_run(prop, run).verdict is Verdict.BROKEN for prop in properties)

@@ -13,7 +13,6 @@ from ds101.draw import picture_of, steps_of
 from ds101.errors import MessageStorm
 from ds101.explorer.result import Witness
 from ds101.labs.specification import Parts, Property
-from ds101.labs.stages.attribution import crash_signature
 from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.model_check import ModelCheckStage
@@ -26,6 +25,7 @@ from ds101.trials import Counterexample, Run, ShrinkRules, Trial
 from ds101.trials.counterexample import shrink_failure
 from ds101.trials.evaluation import Check, evaluate
 from ds101.trials.fault_timeline import Span
+from ds101.trials.handler_errors import crash_signature
 from ds101.trials.shrink_budget import ShrinkBudget
 from ds101.trials.trial import Nodes
 from ds101.trials.truncation import excerpt, truncate_at_violation
@@ -124,7 +124,7 @@ def simulate_again(stage: Any, nodes: Nodes, trial: Trial) -> Run:
     """Simulate a trial within a check's limits, and record the state changes unless there are too many events."""
     world = partial(Simulation, latency=trial.latency, watch=True, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
     with handler_timeout():
-        run = trial.run(nodes, world)
+        run = trial.run_unchecked(nodes, world)
     # The changes count as events, so only the stage's own run can tell whether this is a flood.
     return stage.run(nodes, trial) if stage.kind == "simulation" and isinstance(run.error, MessageStorm) else run
 

@@ -62,7 +62,7 @@ def run_on_cluster(trial: Trial, nodes: Nodes, start: Callable[..., Cluster] = C
         return clusters[0]
 
     try:
-        run = trial.run(nodes, start_and_register)
+        run = trial.run_unchecked(nodes, start_and_register)
     except Timeout as error:
         raise LaunchError("The node processes took too long to restart or to respond.") from error
     if run.error is None and (lost := clusters[0]._engine.reports.unexpected_exits):

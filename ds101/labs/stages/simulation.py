@@ -54,7 +54,7 @@ class SimulationStage(BaseStage):
             return simulations[0]
 
         with handler_timeout():
-            run = trial.run(nodes, simulate)
+            run = trial.run_unchecked(nodes, simulate)
         # A simulation has reference cycles, so the garbage collector would otherwise have to visit every event.
         record = simulations[0]._simulated.record
         record.discard(len(record.entries))

@@ -7,7 +7,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
-from ds101.trials import Run
+from ds101.trials import Evidence, Run
 from ds101.verdict import Verdict
 from ds101.world.watchdog import HandlerStuck
 
@@ -56,6 +56,8 @@ class StageResult:
         truncated: Whether the search stopped before it had explored every state.
         failure: The violation, if one was found.
         coverage: A description of how much was checked, such as "5 runs (random faults)".
+        evidence: What the trials of a simulation exercised, once all of them have passed.
+        warning: A mistake in the stage's own definition, which does not affect the verdict.
     """
 
     held: int = 0
@@ -64,6 +66,8 @@ class StageResult:
     truncated: bool = False
     failure: Failure | None = None
     coverage: str = ""
+    evidence: Evidence | None = None
+    warning: str = ""
 
     def record(self, result: CheckResult) -> None:
         """Record a run that did not break the property."""

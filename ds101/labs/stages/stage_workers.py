@@ -14,6 +14,8 @@ from contextlib import suppress
 from threading import Lock, Thread
 from typing import Any, NamedTuple
 
+import msgspec
+
 from ds101.errors import Ds101Error
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.isolated_call import STARTUP_TIMEOUT, IsolatedWorker, Returned
@@ -21,6 +23,7 @@ from ds101.labs.specification import Effort, Parts, Property, find_lab
 from ds101.labs.stages.stage_result import StageResult
 from ds101.processes.capacity import capacity
 from ds101.processes.progress import redirect_progress
+from ds101.trials import Evidence
 
 MAX_WORKERS = 3  # A task has only a few long stages.
 MEMORY_PER_WORKER = 512 << 20
@@ -120,16 +123,23 @@ def run_stage(lab: str, parts: Parts, titles: list[str], effort: Effort, key: st
                     return None
     if any(outcome.failure or outcome.undecided for outcome in outcomes.values()):
         return None
-    rows = [
-        (title, outcome.held, outcome.unexercised, outcome.truncated, outcome.coverage)
-        for title, outcome in outcomes.items()
-    ]
-    return runner.runs, rows
+    return runner.runs, [_row(title, outcome) for title, outcome in outcomes.items()]
+
+
+def _row(title: str, outcome: StageResult) -> tuple[Any, ...]:
+    evidence = msgspec.json.encode(outcome.evidence).decode()  # A worker can return only lists, tuples and scalars.
+    return title, outcome.held, outcome.unexercised, outcome.truncated, outcome.coverage, evidence, outcome.warning
 
 
 def _decode(runs: int, rows: list[Any]) -> PassedStage:
-    outcomes = {
-        title: StageResult(held=held, unexercised=unexercised, truncated=truncated, coverage=coverage)
-        for title, held, unexercised, truncated, coverage in rows
-    }
+    outcomes = {}
+    for title, held, unexercised, truncated, coverage, evidence, warning in rows:
+        outcomes[title] = StageResult(
+            held=held,
+            unexercised=unexercised,
+            truncated=truncated,
+            coverage=coverage,
+            evidence=msgspec.json.decode(evidence, type=Evidence | None),
+            warning=warning,
+        )
     return PassedStage(runs, outcomes)

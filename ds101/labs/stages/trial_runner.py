@@ -12,6 +12,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, to_do
 from ds101.draw.text_format import counted
 from ds101.errors import MessageStorm, Mistake, NodeError, TooMuchSentError
 from ds101.gc_pause import gc_paused
+from ds101.labs.borrowed_code import BUILT_IN_LABS
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.client_replies import wrong_reply
@@ -20,7 +21,9 @@ from ds101.labs.stages.extra_messages import with_given_types
 from ds101.labs.stages.harness_nodes import ProtocolViolationError, nodes_for
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.model.code_transfer import KnownReferences, assuming_unchanged_code
-from ds101.trials import Run, Trial
+from ds101.trials import Evidence, Run, Trial
+from ds101.trials.arguments import tolerating_mistakes
+from ds101.trials.evidence import evidence_of
 from ds101.trials.generator import GeneratedTrials
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
@@ -31,6 +34,9 @@ VIOLATION_HINT = "Compare this message with the lab's API table. Why did your no
 LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
 FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
 MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
+AUTHOR_WARNING = (
+    'For the lab\'s author: the stage "{stage}" may test less than intended. This costs no points. {problem}'
+)
 
 # Every lab has these rules. A run that breaks one of them breaks all the properties of its stage.
 NO_EXCEPTION = Requirement("Your code does not raise an exception.", FIX_CRASH_FIRST)
@@ -134,6 +140,31 @@ def run_trial(stage: TrialStage, nodes: Callable[[], Nodes], trial: Trial, first
         return run_reliably(first or attempt, attempt, lambda run: run.error, real=stage.kind == "processes")
 
 
+class StageTrials(Iterator[Trial]):
+    """The trials of a stage for one seed. A mistake in the lab's `System` is recorded, and costs no points.
+
+    Args:
+        trials: The stage's source of trials.
+        random: The random generator.
+        size: The multiplier for the number of trials.
+        mistakes: The list to which the mistakes are added.
+    """
+
+    def __init__(self, trials: Trials, random: Random, size: int, mistakes: list[str]) -> None:
+        self._mistakes = mistakes
+        with tolerating_mistakes(mistakes):
+            self._source = iter(trials(random, size))
+
+    def __next__(self) -> Trial:
+        with tolerating_mistakes(self._mistakes):
+            return next(self._source)
+
+    def observe(self, run: Run) -> None:
+        """Let a generator learn from the run of the most recent trial."""
+        if isinstance(self._source, GeneratedTrials):
+            self._source.observe(run)
+
+
 class TrialRunner:
     """A runner that performs each trial of a stage at most once, and only while an unbroken property needs it."""
 
@@ -141,14 +172,16 @@ class TrialRunner:
         self.stage, self.parts = stage, parts
         self.outcomes = {prop.title: StageResult() for prop in asked}
         self._unbroken = {prop.title: prop for prop in asked}
-        self._source: Iterator[Trial] = iter(())  # The trials of the current seed.
+        self._source: StageTrials | None = None  # The trials of the current seed.
+        self._mistakes: list[str] = []
+        self._evidence = Evidence()
         self._pending = stage.runs(self._nodes, self._trials(effort))
         self._known_references: KnownReferences = {}
         self.runs = self._abandoned = 0
 
     def _trials(self, effort: Effort) -> Iterator[Trial]:
         for random in effort.generators(self.stage.name):
-            self._source = self.stage.trials(random, effort.size)
+            self._source = StageTrials(self.stage.trials, random, effort.size, self._mistakes)
             yield from self._source
 
     def search(self, prop: Property) -> Iterator[str]:
@@ -163,7 +196,21 @@ class TrialRunner:
             with self._trial_context():
                 self._run_and_check(*pending)
         if prop.title in self._unbroken:
-            self.outcomes[prop.title].coverage = self._coverage
+            self._conclude(prop)
+
+    def _conclude(self, prop: Property) -> None:
+        """Record what the stage exercised for a property that no trial has broken."""
+        outcome, evidence = self.outcomes[prop.title], self._evidence
+        outcome.coverage = self._coverage
+        problems = self._mistakes
+        # The counts on real processes differ from run to run, and one solution must get one report.
+        if self.stage.kind == "simulation":
+            outcome.evidence = replace(evidence, inconclusive=evidence.trials - evidence.abandoned - outcome.held)
+            # The mutants of a built-in lab show that its stages test something, even those without replies.
+            if not problems and prop.lab not in BUILT_IN_LABS and (reason := evidence.why_insufficient()):
+                problems = [reason]
+        if problems:
+            outcome.warning = AUTHOR_WARNING.format(stage=self.stage.display_name, problem=problems[0])
 
     @contextmanager
     def _trial_context(self) -> Iterator[None]:
@@ -194,11 +241,12 @@ class TrialRunner:
         return nodes_for(self.stage, self.parts)
 
     def _check(self, trial: Trial, run: Run) -> None:
+        self._evidence += evidence_of(trial, run)
         if isinstance(run.error, MessageStorm) and self.stage.may_abandon(trial):
             self.runs -= 1
             self._abandoned += 1
             return
-        if isinstance(self._source, GeneratedTrials):
+        if self._source is not None:
             self._source.observe(run)
         run = with_given_types(run)
         for title, prop in list(self._unbroken.items()):

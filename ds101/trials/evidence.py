@@ -1,0 +1,189 @@
+"""The evidence behind the verdict of some trials: what their runs exercised, and what they left out.
+
+>>> print(Evidence(trials=9, operations=40, completed=38, faults={"crash": 5}, declared_faults=("crash", "pause")))
+38 of 40 operations completed; 5 crashes injected, but no pause; no trial abandoned or inconclusive
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+from ds101.draw.text_format import counted, join_names
+from ds101.event import Event
+from ds101.trials.fault_actions import FaultKindName, action_of
+from ds101.trials.fault_timeline import LinkFault, fault_of
+from ds101.trials.handler_errors import has_handler_error
+from ds101.trials.trial import ANY_FAULT, Run, Trial
+from ds101.world.faults import Partition
+
+EVENT_KINDS = {
+    "pause": FaultKindName.PAUSE,
+    "partition": FaultKindName.PARTITION,
+    "link": FaultKindName.LINK,
+    "skew": FaultKindName.SKEW,
+}
+NETWORK_KINDS = (FaultKindName.PARTITION, FaultKindName.LINK)
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """What some trials exercised. `str` summarizes it in one line, and `+` combines the evidence of several trials.
+
+    Attributes:
+        trials: The number of trials that ran.
+        operations: The number of calls that clients made, including those of the audit.
+        completed: The number of those calls that received a reply.
+        one_way: The number of those calls whose handler does not use its sender, and therefore never replies.
+        steps: The number of messages and timers that nodes handled. Without `@on` handlers, restarts count instead.
+        faults: The number of faults of each kind that occurred in the runs. `FaultKindName` lists the kinds.
+        declared_faults: The kinds of fault that the trials or their systems declared.
+        effective_faults: The kinds in `faults`, without partitions or link faults if they applied to no message.
+        abandoned: The number of trials that ended in a message storm.
+        inconclusive: The number of other trials for which the check was inconclusive.
+        exceptions: The number of trials that ended early with an error in a handler.
+    """
+
+    trials: int = 0
+    operations: int = 0
+    completed: int = 0
+    one_way: int = 0
+    steps: int = 0
+    faults: Mapping[str, int] = field(default_factory=dict, hash=False)
+    declared_faults: tuple[str, ...] = ()
+    effective_faults: tuple[str, ...] = ()
+    abandoned: int = 0
+    inconclusive: int = 0
+    exceptions: int = 0
+
+    @property
+    def missing_faults(self) -> tuple[str, ...]:
+        """The kinds of fault that were declared but never occurred."""
+        missing = tuple(kind for kind in self.declared_faults if kind not in self.faults and kind != ANY_FAULT)
+        return missing if missing or self.faults else self.declared_faults
+
+    def __add__(self, other: Evidence) -> Evidence:
+        return Evidence(
+            trials=self.trials + other.trials,
+            operations=self.operations + other.operations,
+            completed=self.completed + other.completed,
+            one_way=self.one_way + other.one_way,
+            steps=self.steps + other.steps,
+            faults=dict(sorted((Counter(self.faults) + Counter(other.faults)).items())),
+            declared_faults=_distinct([*self.declared_faults, *other.declared_faults]),
+            effective_faults=_distinct([*self.effective_faults, *other.effective_faults]),
+            abandoned=self.abandoned + other.abandoned,
+            inconclusive=self.inconclusive + other.inconclusive,
+            exceptions=self.exceptions + other.exceptions,
+        )
+
+    def __str__(self) -> str:
+        clauses = [self._operations_text(), self._faults_text()]
+        if self.effective_faults and (idle := self._idle_faults()):
+            clauses.append(f"no {join_names(idle, 'or')} affected a message")
+        outcomes = {
+            "abandoned": self.abandoned,
+            "inconclusive": self.inconclusive,
+            "ended by an exception": self.exceptions,
+        }
+        unusual = [f"{counted(count, 'trial')} {outcome}" for outcome, count in outcomes.items() if count]
+        return "; ".join([*clauses, ", ".join(unusual) or "no trial abandoned or inconclusive"])
+
+    def why_insufficient(self) -> str:
+        """Return the reason that these trials tested nothing, or an empty string if they tested something."""
+        if not self.trials:
+            return "There were no trials. An iterator over trials can be used only once."
+        if self.operations > self.one_way and not self.completed:
+            return (
+                f"The clients made {counted(self.operations, 'call')}, but no call completed. "
+                "Make the nodes reply, or give the calls a longer timeout."
+            )
+        if not self.steps:
+            return "No handler ran. Give the clients operations, or send a message or set a timer in start."
+        if self.declared_faults and not self.faults:
+            return (
+                f"Faults were declared, but no {join_names(self.missing_faults, 'or')} occurred in any run. "
+                "Run more trials, check that the faults can apply to these nodes, or remove the faults."
+            )
+        if self.faults and not self.effective_faults:
+            return (
+                f"No {join_names(self._idle_faults(), 'or')} affected a message, and no other fault occurred. "
+                "These faults apply only to the links between nodes, unless they name a client."
+            )
+        return ""
+
+    def _idle_faults(self) -> list[str]:
+        return [kind for kind in self.faults if kind not in self.effective_faults]
+
+    def _operations_text(self) -> str:
+        if not self.operations:
+            return f"no operations, {counted(self.steps, 'step')}"
+        text = f"{self.completed:,} of {counted(self.operations, 'operation')} completed"
+        return f"{text} ({self.one_way:,} one-way)" if self.one_way else text
+
+    def _faults_text(self) -> str:
+        if not self.faults:
+            return "no faults injected"
+        injected = join_names(_counted_faults(count, kind) for kind, count in self.faults.items())
+        missing = f", but no {join_names(self.missing_faults, 'or')}" if self.missing_faults else ""
+        return f"{injected} injected{missing}"
+
+
+def evidence_of(trial: Trial, run: Run) -> Evidence:
+    """Return the evidence of one run, without anything that depends on a check."""
+    has_handlers = any(cls.__ds101_handlers__ for cls in run.classes.values())
+    step_kinds = ("deliver", "fire") if has_handlers else ("restart",)
+    steps = 0
+    faults = Counter[str]()
+    for event in run.trace:
+        if event.kind in step_kinds:
+            steps += event.node in run.classes
+        elif event.kind != "send" and (kind := _injected_fault(event)):
+            faults[kind.value] += 1
+    scheduled = (action_of(step.verb).kind for step in trial.faults.steps)
+    return Evidence(
+        trials=1,
+        operations=len(run.history),
+        completed=sum(operation.outcome == "ok" for operation in run.history),
+        steps=steps,
+        faults=dict(sorted(faults.items())),
+        declared_faults=_distinct([*trial.declared.fault_kinds, *filter(None, scheduled)]),
+        effective_faults=_distinct(kind for kind in faults if kind not in NETWORK_KINDS or _affects_message(run, kind)),
+        abandoned=int(run.error is not None and not has_handler_error(run)),
+        exceptions=int(has_handler_error(run)),
+    )
+
+
+def _injected_fault(event: Event) -> FaultKindName | None:
+    """Return the kind of fault that an event shows, if any. A crash by an exception was not injected."""
+    if event.kind == "crash" and event.detail.startswith("SIGKILL"):
+        return FaultKindName.CRASH if event.detail == "SIGKILL" else FaultKindName.CRASH_IN_HANDLER
+    if event.kind == "drop" and event.detail == "chosen":
+        return FaultKindName.DROP
+    return EVENT_KINDS.get(event.kind)
+
+
+def _affects_message(run: Run, kind: str) -> bool:
+    """Return whether a partition blocked a message, or whether a message was sent over a faulty link."""
+    if kind == FaultKindName.PARTITION:
+        return any(event.kind == "drop" and event.detail == "partition" for event in run.trace)
+    active: dict[str, LinkFault] = {}
+    for event in run.trace:
+        if event.kind == "link":
+            active[event.body["fault"]] = fault_of(event)
+        elif event.kind == "heal":
+            active.pop(event.body.get("fault", ""), None)
+        elif active and event.kind == "send":
+            links = (fault for fault in active.values() if not isinstance(fault, Partition))
+            if any(link.applies_to(event.src, event.dst) for link in links):
+                return True
+    return False
+
+
+def _distinct(kinds: Iterable[str]) -> tuple[str, ...]:
+    return tuple(sorted(set(map(str, kinds))))
+
+
+def _counted_faults(count: int, kind: str) -> str:
+    return f"{count:,} {kind}es" if count != 1 and kind.endswith("crash") else counted(count, kind)
