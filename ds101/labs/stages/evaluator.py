@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from concurrent.futures import wait
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from math import inf
 from time import monotonic
+from typing import Any
 
 from ds101.checks.result import CheckResult, holds, inconclusive
 from ds101.errors import Ds101Error, MessageStorm, Mistake
 from ds101.host import IN_BROWSER
-from ds101.labs.specification import DEFER, Effort, Parts, Property, find_lab
+from ds101.labs.specification import DEFER, Effort, Parts, Property, Stage, find_lab
 from ds101.labs.stages.discard_output import discard_output
 from ds101.labs.stages.explain_failure import explain_failure, format_replay, with_evidence
 from ds101.labs.stages.model_check import ModelCheck
@@ -22,6 +23,7 @@ from ds101.labs.stages.simulation import SimulationStage
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.labs.stages.stage_workers import PassedStage, StageWorkers
 from ds101.labs.stages.trial_runner import TrialRunner, check_run, run_trial
+from ds101.trials import Evidence
 from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
 
@@ -44,12 +46,21 @@ def judge_in_stages(parts: Parts, asked: Sequence[Property], effort: Effort) -> 
     return StageEvaluator(parts, asked, effort)
 
 
+def _stages_of(prop: Property) -> Iterable[Stage]:
+    stages: Any = prop.data.get("stages")
+    if not (isinstance(stages, Iterable) and all(hasattr(stage, "begin") for stage in stages)):
+        raise Mistake(
+            f"{prop.lab}, {prop.display_name}: stages must be a tuple of stage objects, as in stages=(SIMULATED,)."
+        )
+    return stages
+
+
 class StageEvaluator:
     """An evaluator that performs each run once and shares it among all properties that list its stage."""
 
     def __init__(self, parts: Parts, asked: Sequence[Property], effort: Effort) -> None:
         self.parts, self.effort, self._asked = parts, effort, asked
-        stages = {stage.name: stage for prop in asked for stage in prop.data["stages"]}
+        stages = {stage.name: stage for prop in asked for stage in _stages_of(prop)}
         self._runners: dict[str, ModelCheck | TrialRunner] = {
             stage.name: stage.begin(parts, [prop for prop in asked if stage in prop.data["stages"]], effort)
             for stage in stages.values()
@@ -236,10 +247,18 @@ def _combine(outcomes: Sequence[StageResult]) -> CheckResult:
         if outcome.undecided:
             return inconclusive(outcome.undecided)
     if any(outcome.held for outcome in outcomes):
-        return holds()
+        return _pass_with_evidence(outcomes)
     reason = next((outcome.unexercised for outcome in outcomes if outcome.unexercised), "")
     result = inconclusive(reason or "The situation that this property describes did not occur in any run.")
     return replace(result, unseen=not any(outcome.truncated for outcome in outcomes))
+
+
+def _pass_with_evidence(outcomes: Sequence[StageResult]) -> CheckResult:
+    """Return the result of a property that holds, with what its simulated trials exercised."""
+    simulated = [outcome.evidence for outcome in outcomes if outcome.evidence is not None]
+    evidence = sum(simulated, Evidence())
+    result = holds(f"In simulation: {evidence}.", evidence=evidence) if simulated else holds()
+    return replace(result, note=next((outcome.warning for outcome in outcomes if outcome.warning), ""))
 
 
 def _with_coverage(result: CheckResult, outcomes: Sequence[StageResult]) -> CheckResult:
