@@ -16,15 +16,24 @@ Verdict.BROKEN
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
+from dataclasses import replace
 
 from ds101.checks.budget import Budget, check_budget
 from ds101.checks.explain_history import explain_impossible_read, explain_no_order, witness_picture
 from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.model import Model
 from ds101.checks.product import ProductModel
-from ds101.checks.result import CheckResult, check, holds, inconclusive
+from ds101.checks.result import CheckResult, check, holds, inconclusive, nothing_checked
 from ds101.checks.search import Search
-from ds101.checks.search_operations import by_key, items_of, operations_of, program_order_predecessors, summary
+from ds101.checks.search_operations import (
+    by_key,
+    has_result,
+    items_of,
+    no_result,
+    operations_of,
+    program_order_predecessors,
+    summary,
+)
 from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.verdict import Verdict
@@ -56,14 +65,18 @@ def linearizable(history: Iterable[Operation], model: Model, budget: Budget = DE
 
     Returns:
         The result. If it holds, the evidence maps each key to a valid order, which the picture shows for a short
-        history. If it is broken, the evidence is a `FirstViolation`. It is inconclusive if the budget runs out.
+        history. If it is broken, the evidence is a `FirstViolation`. It is inconclusive if the budget runs out,
+        or if no operation that the model checks has completed.
 
     Raises:
         Mistake: If the model does not recognize an operation.
     """
     check_budget(budget)
     operations = operations_of(history)
-    keys = by_key(items_of(operations, model), model)
+    items = items_of(operations, model)
+    if not has_result(items):
+        return replace(nothing_checked(no_result(operations)), evidence={})
+    keys = by_key(items, model)
     searches = {
         key: Search(items, model, program_order_predecessors(items, ties_only=True), real_time=True)
         for key, items in sorted(keys.items(), key=lambda pair: len(pair[1]))

@@ -25,13 +25,17 @@ from typing import Any, Generic, ParamSpec
 
 from ds101.checks.render import html_of, text_of
 from ds101.draw.picture import Draw, Picture
-from ds101.errors import Mistake
+from ds101.errors import Inconclusive, Mistake
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 
 P = ParamSpec("P")
 __all__ = ["Check", "CheckResult", "Draw", "Requirement", "broken", "check", "holds", "inconclusive", "to_do"]
 _is_one_of_many = ContextVar("is_one_of_many", default=False)
+
+
+class NothingChecked(Inconclusive):
+    """A result that had nothing to verify was used as a boolean."""
 
 
 @dataclass(frozen=True)
@@ -112,6 +116,8 @@ class CheckResult:
         return self.draw(False).svg if self.draw else ""
 
     def __bool__(self) -> bool:
+        if self.unseen and self.verdict is Verdict.INCONCLUSIVE:
+            raise NothingChecked(f"{self.headline} The result is inconclusive, so it is neither true nor false.")
         return bool(self.verdict)
 
     def __repr__(self) -> str:

@@ -72,6 +72,19 @@ def items_of(history: Iterable[Operation], model: Model) -> list[Item]:
     return items
 
 
+def has_result(items: Iterable[Item]) -> bool:
+    """Return whether any item has a known result. Without one, every order is valid and nothing is checked."""
+    return any(item.completed and item.reply is not UNKNOWN for item in items)
+
+
+def no_result(operations: Sequence[Operation]) -> str:
+    """Say why a history has no item with a known result."""
+    size = f"the history has {counted(len(operations), 'operation')}"
+    if any(operation.outcome == "ok" for operation in operations):
+        return f"{size}, and those that completed were ignored by the model, were refused, or have an unknown result"
+    return f"{size}, and none completed with a reply" if operations else "the history is empty"
+
+
 def summary(items: Sequence[Item]) -> str:
     """Count the items, and those among them whose reply could not be checked."""
     unknown = sum(not item.completed or item.reply is UNKNOWN for item in items)

@@ -21,9 +21,18 @@ from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.linearizability import DEFAULT_BUDGET, run_in_rounds
 from ds101.checks.model import Model
 from ds101.checks.product import ProductModel
-from ds101.checks.result import CheckResult, check, holds, inconclusive
+from ds101.checks.result import CheckResult, check, holds, inconclusive, nothing_checked
 from ds101.checks.search import Search
-from ds101.checks.search_operations import Item, by_key, items_of, operations_of, program_order_predecessors, summary
+from ds101.checks.search_operations import (
+    Item,
+    by_key,
+    has_result,
+    items_of,
+    no_result,
+    operations_of,
+    program_order_predecessors,
+    summary,
+)
 from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.verdict import Verdict
@@ -51,7 +60,8 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
         budget: The limits on the search.
 
     Returns:
-        The result, which is inconclusive if the budget runs out. If it is broken, the evidence is a `FirstViolation`.
+        The result, which is inconclusive if the budget runs out or no operation that the model checks has completed.
+        If it is broken, the evidence is a `FirstViolation`.
 
     Raises:
         Mistake: If the model does not recognize an operation.
@@ -59,6 +69,8 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
     check_budget(budget)
     operations = operations_of(history)
     items = items_of(operations, model)
+    if not has_result(items):
+        return nothing_checked(no_result(operations))
     keys = by_key(items, model)
     if read := find_impossible_read(operations, keys, model, real_time=False):
         return explain_impossible_read(read, _search(keys[read.key], model, real_time=False), model, real_time=False)

@@ -15,7 +15,8 @@ and Vukolić (2016, "Consistency in non-transactional distributed storage system
 the writes, and no choice of the writes that each read saw, explains all of one client's replies.
 
 Each client is one session. Every write must have a unique value, or else reads cannot be matched with writes and the
-result is inconclusive. A write whose outcome is unknown imposes no constraints until a read observes it.
+result is inconclusive. A write whose outcome is unknown imposes no constraints until a read observes it. A history
+in which no read completed is inconclusive too.
 """
 
 from __future__ import annotations
@@ -28,8 +29,8 @@ from ds101.checks.explain_cycle import explain_cycle
 from ds101.checks.fields import format_key
 from ds101.checks.model import Model
 from ds101.checks.reads_from import Accesses, Ambiguous, ThinAirRead, accesses_of, explain_thin_air
-from ds101.checks.result import CheckResult, check, holds, inconclusive
-from ds101.checks.search_operations import operations_of
+from ds101.checks.result import CheckResult, check, holds, inconclusive, nothing_checked
+from ds101.checks.search_operations import has_result, operations_of
 from ds101.draw.text_format import counted
 from ds101.errors import Mistake
 from ds101.history import Operation
@@ -168,6 +169,8 @@ def _check_guarantee(
         return inconclusive(str(error))
     except ThinAirRead as error:
         return explain_thin_air(error.operation, operations, model)
+    if not has_result(accesses.items[index] for index in accesses.reads):
+        return nothing_checked("no read returned a result")
     cycle = contradiction(accesses, pairs, order)
     if cycle is None:
         counts = counted(len(accesses.reads), "read"), counted(len(accesses.writes), "write")

@@ -25,7 +25,7 @@ from ds101.checks.explain_history import bar_of, format_operation
 from ds101.checks.impossible_reads import find_impossible_read
 from ds101.checks.model import Model
 from ds101.checks.reads_from import INITIAL, Accesses, Ambiguous, ThinAirRead, accesses_of
-from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
+from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
 from ds101.checks.search_operations import by_key, items_of, operations_of
 from ds101.draw.picture import Picture
 from ds101.draw.text_format import counted
@@ -129,7 +129,7 @@ def fresh(
     Returns:
         The result, with a `Staleness` as its evidence. It is broken only if a read certainly exceeded a bound, or
         returned a value that had not been written, in which case the evidence is that read. It is inconclusive if a
-        read returned a value that was written twice.
+        read returned a value that was written twice, if no read completed, or if there is no bound.
 
     Raises:
         Mistake: If an operation is neither a read nor a write.
@@ -143,6 +143,10 @@ def fresh(
         measured = staleness(operations, model)
     except Inconclusive as reason:
         return inconclusive(str(reason))
+    if not measured.lags:
+        return replace(nothing_checked("no read returned a result"), evidence=measured)
+    if seconds == versions == float("inf"):
+        return replace(nothing_checked("there is no bound. Pass seconds, versions or both"), evidence=measured)
     too_stale = [lag for lag in measured.lags if lag.seconds > seconds or lag.versions > versions]
     if not too_stale:
         return holds(repr(measured)[10:-1], measured)

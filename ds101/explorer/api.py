@@ -375,7 +375,12 @@ class _SearchDriver:
             return "every state was pruned, so the search took no step"
         if self.space.features.history and not evidence.called:
             return "a property reads view.history, but no client made a call. Pass clients="
-        return evidence.why_insufficient()
+        if reason := evidence.why_insufficient():
+            return reason
+        for invariant in self.predicates.invariants:
+            if not invariant.was_exercised:
+                return f'the invariant "{invariant.title}" had nothing to check in any state'
+        return ""
 
 
 def _steps_of(walk: Walk) -> int:

@@ -10,7 +10,7 @@ import inspect
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ds101.checks.result import CheckResult
+from ds101.checks.result import CheckResult, checking_one_of_many
 from ds101.errors import Ds101Error, Mistake
 from ds101.explorer.space import Fields, State
 from ds101.explorer.symmetry import Symmetry
@@ -52,6 +52,7 @@ class MemoizedPredicate:
         self.sentence = " ".join((inspect.getdoc(function) or self.title).split("\n\n")[0].split())
         self.hint = str(getattr(function, "hint", ""))
         self.was_inconclusive = False
+        self.was_exercised = False  # This stays false if a check had nothing to verify in any state.
         self._root: DecisionNode | DecisionLeaf | None = None
 
     def answer(self, state: State, fields: Fields) -> DecisionLeaf:
@@ -79,7 +80,8 @@ class MemoizedPredicate:
 
     def _call(self, view: View) -> DecisionLeaf:
         try:
-            result = self.function(view)
+            with checking_one_of_many():
+                result = self.function(view)
         except AssertionError as error:
             return DecisionLeaf(False, str(error).partition("\n")[0])
         except Ds101Error:
@@ -89,6 +91,7 @@ class MemoizedPredicate:
                 f"{self.name} raised {type(error).__name__}: {error}. It is called in every state, including the "
                 "initial state and states in which a node has crashed and has no attributes."
             ) from error
+        self.was_exercised |= not (isinstance(result, CheckResult) and result.unseen)
         if isinstance(result, CheckResult):
             return (
                 YES if result.verdict is Verdict.HOLDS else DecisionLeaf(_TRUTH_VALUES[result.verdict], result.headline)

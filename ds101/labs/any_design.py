@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from ds101.checks.result import checking_one_of_many
 from ds101.explorer.determinism import allowing_any_set_order
 from ds101.model.attribute_names import allowing_unused_names
 
@@ -12,5 +13,5 @@ from ds101.model.attribute_names import allowing_unused_names
 @contextmanager
 def accepting_any_design() -> Iterator[None]:
     """Turn off the library's checks for likely slips in a protocol's own tests, which a correct solution can fail."""
-    with allowing_unused_names(), allowing_any_set_order():
+    with allowing_unused_names(), allowing_any_set_order(), checking_one_of_many():
         yield

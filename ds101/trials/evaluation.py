@@ -5,7 +5,7 @@ from __future__ import annotations
 import reprlib
 from collections.abc import Callable
 
-from ds101.checks.result import CheckResult, holds
+from ds101.checks.result import CheckResult, NothingChecked, holds
 from ds101.errors import Mistake
 from ds101.model.known_names import deferring_unknown_names
 from ds101.trials.arguments import check_function
@@ -37,6 +37,8 @@ def evaluate(check: Check, run: Run) -> CheckResult:
             returned: object = check(run)
     except AssertionError as error:
         returned, headline = False, str(error).partition("\n")[0]
+    except NothingChecked as error:  # Other trials may still give the check something to verify.
+        returned = CheckResult(Verdict.INCONCLUSIVE, str(error), unseen=True)
     if isinstance(returned, CheckResult):
         return returned
     if not isinstance(returned, bool | Verdict):

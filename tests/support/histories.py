@@ -9,6 +9,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from ds101 import Verdict
 from ds101.checks import REFUSED, UNKNOWN, Counter, Lock, Map, Model, Named, Queue, Register
 from ds101.history import Operation
 
@@ -88,6 +89,12 @@ def has_order(history: Sequence[Operation], model: Model, before: Any = precedes
                 if not misordered and allowed([operations[index] for index in order], model):
                     return True
     return False
+
+
+def if_tested(verdict: Verdict, history: Iterable[Operation], name: str = "") -> Verdict:
+    """Return the verdict, or INCONCLUSIVE if no operation (with this name, if one is given) has completed."""
+    is_tested = any(operation.outcome == "ok" and name in ("", operation.request.name) for operation in history)
+    return verdict if is_tested else Verdict.INCONCLUSIVE
 
 
 def allowed(order: Iterable[Operation], model: Model) -> bool:

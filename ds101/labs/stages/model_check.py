@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+import inspect
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.draw.text_format import counted
-from ds101.errors import Mistake, NodeError
+from ds101.errors import Ds101Error, Mistake, NodeError
 from ds101.explorer import Exploration, View, explore
 from ds101.explorer.scripted_random import RANDOM_DRAW
+from ds101.history import Call
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.base import BaseStage
@@ -51,6 +53,20 @@ class ModelCheckStage(BaseStage):
     options: Mapping[str, Any] = field(default_factory=dict)
     kind = "orders"
 
+    def check_definition(self, node_names: Collection[str]) -> None:
+        """Report a misspelled option or node. The error is not a `Mistake`, which would count against the solution."""
+        known_options = inspect.signature(explore).parameters
+        for option in self.options:
+            if option not in known_options:
+                raise Ds101Error(f"The stage {self.name!r} has the option {option!r}, which explore does not accept.")
+        for client, calls in self.clients.items():
+            for call in calls if isinstance(calls, list | tuple) else ():
+                if isinstance(call, Call) and call.node not in node_names:
+                    raise Ds101Error(
+                        f"In the stage {self.name!r}, {client} calls {call.node!r}, but the nodes are "
+                        f"{', '.join(node_names)}. Check the spelling."
+                    )
+
     def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> ModelCheck:
         """Prepare the search for one solution. The state limit is multiplied by `effort.size`."""
         return ModelCheck(self, parts, asked, effort.size * self.states)
@@ -79,6 +95,7 @@ class ModelCheck:
         def search() -> Exploration:
             held.clear()
             nodes = nodes_for(self.stage, self.parts)
+            self.stage.check_definition(classes_by_name(nodes, self.stage.n))
             adapt = view_adapter(nodes, self.stage.n)
             with handler_timeout():
                 return explore(

@@ -8,7 +8,7 @@ from dataclasses import replace
 from random import Random
 from typing import Protocol
 
-from ds101.checks.result import CheckResult, Requirement, broken, to_do
+from ds101.checks.result import CheckResult, Requirement, broken, checking_one_of_many, to_do
 from ds101.draw.text_format import counted
 from ds101.errors import MessageStorm, Mistake, NodeError, TooMuchSentError
 from ds101.gc_pause import gc_paused
@@ -116,7 +116,8 @@ def check_run(prop: Property, run: Run) -> CheckResult:
         return explain_crash(run.error)
     if violation := wrong_reply(run.history):
         return _breaking(ALLOWED_REPLIES, violation)
-    result: CheckResult = prop.check(with_given_types(run))
+    with checking_one_of_many():  # A property says itself whether a trial exercised it.
+        result: CheckResult = prop.check(with_given_types(run))
     return replace(result, hint="")
 
 

@@ -122,7 +122,7 @@ def _check_linearizability(history: History) -> Finding:
         evidence = [originals[id(operation)] for operation in [*writes[-2:], violation.operation]]
         return Finding("linearizability", result, evidence)
     succeeded = {operation.request.type for operation in history if operation.outcome == "ok"}
-    if result.verdict is Verdict.INCONCLUSIVE:
+    if result.verdict is Verdict.INCONCLUSIVE and not result.unseen:
         reason = "The search for a valid order ran out of budget. Use a larger --key-count or a smaller --concurrency."
     elif succeeded <= {"read"}:
         reason = "No write was acknowledged."

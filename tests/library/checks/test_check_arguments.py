@@ -10,7 +10,18 @@ import pytest
 from histories import op
 
 from ds101 import Message, Timer, Verdict
-from ds101.checks import Map, Register, converged, converges, fresh, linearizable, read_your_writes, within_budget
+from ds101.checks import (
+    Map,
+    Register,
+    converged,
+    converges,
+    fresh,
+    linearizable,
+    read_your_writes,
+    sequentially_consistent,
+    within_budget,
+)
+from ds101.checks.result import NothingChecked, checking_one_of_many
 from ds101.errors import Mistake
 from ds101.trace import Event, Trace
 
@@ -81,6 +92,25 @@ def test_a_budget_or_convergence_with_nothing_to_compare_is_inconclusive() -> No
         converges([(1, {"n1": 1, "n2": 1})], healed=None, within=5),
     ]
     assert {result.verdict for result in results} == {Verdict.INCONCLUSIVE}
+
+
+@pytest.mark.parametrize("check", [linearizable, sequentially_consistent, read_your_writes, fresh])
+@pytest.mark.parametrize(
+    "history",
+    [[], [op("read()", at=(0, None))], [op("write(1)", at=(0, 1), outcome="fail")], [op("ping()", at=(0, 1))]],
+)
+def test_a_history_with_nothing_to_check_holds_only_as_one_of_many(check: Any, history: Any) -> None:
+    model = Register(ignored="ping")
+    assert check(history, model).verdict is Verdict.INCONCLUSIVE
+    with pytest.raises(NothingChecked, match="Nothing was checked"):
+        bool(check(history, model))
+    with checking_one_of_many():
+        result = check(history, model)
+    assert (result.verdict, result.unseen) == (Verdict.HOLDS, True)
+
+
+def test_staleness_without_a_bound_is_inconclusive() -> None:
+    assert fresh(HISTORY, Register()).verdict is Verdict.INCONCLUSIVE
 
 
 def test_a_pass_says_how_many_results_were_unknown() -> None:

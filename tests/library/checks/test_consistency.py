@@ -14,6 +14,7 @@ from histories import (
     explains_session,
     has_order,
     histories,
+    if_tested,
     in_program,
     op,
 )
@@ -59,7 +60,7 @@ def test_sequential_consistency_agrees_with_a_brute_force_oracle(name: str, coun
         in_time = linearizable(history, model).verdict is HOLDS
         seen.add((expected, in_time))
         assert expected or not in_time
-        assert sequentially_consistent(history, model).verdict is Verdict.of(expected)
+        assert sequentially_consistent(history, model).verdict is if_tested(Verdict.of(expected), history)
 
     compare()
     assert {(True, True), (False, False)} <= seen
@@ -82,7 +83,7 @@ def test_session_guarantees_and_causal_consistency_agree_with_brute_force_oracle
             "causal": causally_consistent(history, MODEL).verdict,
         }
         reads_only = explains_session(history, {"rr"}, "none")
-        assert verdicts == {
+        expected = {
             "read your writes": Verdict.of(explains_session(history, {"wr"}, "time")),
             "monotonic reads": Verdict.of(explains_session(history, {"rr"}, "time")),
             "monotonic reads, by reads alone": Verdict.of(reads_only),
@@ -90,6 +91,7 @@ def test_session_guarantees_and_causal_consistency_agree_with_brute_force_oracle
             "writes follow reads": expected_verdict(explains_session(history, {"rr", "rw"}, "none"), reads_only),
             "causal": Verdict.of(explains_causally(history)),
         }
+        assert verdicts == {name: if_tested(verdict, history, "read") for name, verdict in expected.items()}
         seen.update(verdicts.items())
 
     compare()
@@ -108,11 +110,11 @@ def test_stronger_guarantees_imply_weaker_ones(count: Count) -> None:
     @thorough(count(200, 10_000))
     @given(distinct_writes(8))
     def compare(history: list[Operation]) -> None:
-        if linearizable(history, MODEL).verdict is HOLDS:
+        if if_tested(linearizable(history, MODEL).verdict, history, "read") is HOLDS:
             assert read_your_writes(history, MODEL).verdict is HOLDS
             assert monotonic_reads(history, MODEL).verdict is HOLDS
             assert sequentially_consistent(history, MODEL).verdict is HOLDS
-        if sequentially_consistent(history, MODEL).verdict is HOLDS:
+        if if_tested(sequentially_consistent(history, MODEL).verdict, history, "read") is HOLDS:
             assert causally_consistent(history, MODEL).verdict is HOLDS
         if causally_consistent(history, MODEL).verdict is HOLDS:
             assert read_your_writes(history, MODEL, order="client").verdict is HOLDS
@@ -267,7 +269,7 @@ def test_reading_a_value_that_was_written_twice_is_inconclusive() -> None:
     result = causally_consistent(history, MODEL)
     assert result.verdict is INCONCLUSIVE
     assert result.headline.startswith("1 on x was written more than once")
-    assert causally_consistent(history[:2], MODEL).verdict is HOLDS
+    assert causally_consistent([*history[:2], op("read('y')", None, at=(4, 5))], MODEL).verdict is HOLDS
 
 
 def test_session_guarantees_reject_operations_other_than_reads_and_writes() -> None:

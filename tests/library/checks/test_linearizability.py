@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from histories import MODELS, allowed, has_order, histories, op, precedes
+from histories import MODELS, allowed, has_order, histories, if_tested, op, precedes
 from hypothesis import HealthCheck, given, settings
 
 from ds101 import Message, Verdict
@@ -52,7 +52,7 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     def compare(history: list[Operation]) -> None:
         expected = has_order(history, model)
         seen.add(expected)
-        assert linearizable(history, model).verdict is Verdict.of(expected)
+        assert linearizable(history, model).verdict is if_tested(Verdict.of(expected), history)
 
     compare()
     assert seen == {True, False}
@@ -65,12 +65,12 @@ def test_the_first_violation_is_the_earliest_return_that_breaks_the_history(name
     model = MODELS[name][0]
     seen = 0
 
-    @thorough(count(150, 3_000))
+    @thorough(count(300, 3_000))
     @given(histories(name, at_most=5))
     def compare(history: list[Operation]) -> None:
         nonlocal seen
         result = linearizable(history, model)
-        if result.verdict is HOLDS:
+        if result.verdict is if_tested(HOLDS, history):
             return
         seen += 1
         violation = result.evidence
@@ -119,11 +119,12 @@ def test_declared_effects_do_not_change_the_verdict(name: str, count: Count) -> 
     @given(histories(name, at_most=16, clients=5))
     def compare(history: list[Operation]) -> None:
         verdict = linearizable(history, WithoutEffects(model)).verdict
+        assert (verdict is INCONCLUSIVE) == all(operation.outcome != "ok" for operation in history)
         seen.add(verdict)
         assert linearizable(history, model).verdict is verdict
 
     compare()
-    assert seen == {HOLDS, BROKEN}
+    assert seen >= {HOLDS, BROKEN}
 
 
 def _until(history: list[Operation], last: Operation, *, inclusive: bool) -> list[Operation]:
@@ -169,8 +170,8 @@ def test_one_clients_operations_keep_their_order_at_equal_times_and_two_clients_
     assert verdict_of(op("write(1)", at=(1, 1)), op("read()", None, at=(1, 1), by="bob")) is HOLDS
 
 
-def test_an_empty_history_is_linearizable() -> None:
-    assert verdict_of() is HOLDS
+def test_an_empty_history_is_inconclusive() -> None:
+    assert verdict_of() is INCONCLUSIVE
 
 
 def test_each_built_in_model_enforces_its_specification() -> None:

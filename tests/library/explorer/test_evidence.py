@@ -5,6 +5,7 @@ import math
 import pytest
 
 from ds101 import Call, Message, Mistake, Node, Timer, Verdict, explore, on, replay
+from ds101.checks import Register, read_your_writes
 
 NETWORKS = ("set", "multiset", "fifo")
 
@@ -39,6 +40,16 @@ class Mute(Node):
     @on(Ask)
     def ask(self, ask, client):
         self.was_asked = True
+
+
+class Write(Message):
+    value: int
+
+
+class WriteOnly(Node):
+    @on(Write)
+    def write(self, write, client):
+        self.send(client, Answer())
 
 
 class Counter(Node):
@@ -172,6 +183,13 @@ def test_a_search_that_tested_nothing_is_inconclusive(node, options, reason):
     result = explore(node, 2, **options)
     assert result.verdict is Verdict.INCONCLUSIVE
     assert reason in repr(result)
+
+
+def test_an_invariant_that_never_had_anything_to_check_is_inconclusive():
+    writes = {"ada": [Call("n1", Write(1))]}
+    register = Register(read=Ask, write=Write, initial=0)
+    result = explore(WriteOnly, clients=writes, invariants=lambda view: read_your_writes(view.history, register))
+    assert "had nothing to check in any state" in result.why
 
 
 def test_a_fault_that_never_occurred_is_stated_if_another_one_did():

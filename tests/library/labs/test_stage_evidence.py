@@ -2,12 +2,13 @@
 
 import pytest
 
-from ds101 import Message, Node, Verdict, on
+from ds101 import Call, Message, Node, Verdict, on
 from ds101.checks.result import holds, inconclusive
+from ds101.errors import Ds101Error
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.isolated_call import make_portable
 from ds101.labs.specification import Effort, Property
-from ds101.labs.stages import SimulationStage, judge_in_stages
+from ds101.labs.stages import ModelCheckStage, SimulationStage, judge_in_stages
 from ds101.labs.stages.stage_result import StageResult
 from ds101.labs.stages.stage_workers import _decode, _row
 from ds101.trials import System, TrialGenerator
@@ -35,6 +36,10 @@ def result_of(solution, check=lambda run: holds(), **options):
         return System(nodes=1, unit=0.1, operations=[lambda turn: Take()], max_operations=5, **options)
 
     stage = SimulationStage("simulation", lambda parts: parts["Office"], TrialGenerator(system, 10))
+    return result_in(stage, solution, check)
+
+
+def result_in(stage, solution, check=lambda run: holds()):
     prop = Property("lab98", "served", "Clients are served.", 1, "", ("Office",), check, {"stages": (stage,)})
     steps = judge_in_stages({"Office": solution}, [prop], Effort()).judge(prop)
     with accepting_any_design(), pytest.raises(StopIteration) as stop:  # noqa: PT012
@@ -72,3 +77,18 @@ def test_a_stage_that_tests_too_little_warns_its_author_and_costs_no_points(solu
     result = result_of(solution, **options)
     assert result.verdict is Verdict.HOLDS
     assert warning in result.note
+
+
+def model_check(node="n1", **options):
+    clients = {"ada": [Call(node, Take())]}
+    return ModelCheckStage("search", lambda parts: parts["Office"], clients=clients, options=options)
+
+
+def test_a_search_in_which_no_call_completes_costs_no_points():
+    assert result_in(model_check(), Mute).verdict is Verdict.HOLDS
+
+
+@pytest.mark.parametrize(("options", "name"), [({"node": "N1"}, "'N1'"), ({"crashs": 1}, "'crashs'")])
+def test_a_misspelled_name_in_a_search_is_not_blamed_on_the_solution(options, name):
+    with pytest.raises(Ds101Error, match=f"stage 'search'.*{name}"):
+        result_in(model_check(**options), Office)

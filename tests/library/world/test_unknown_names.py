@@ -67,6 +67,7 @@ class Reflective(Node):
     def go(self, _, client):
         setattr(self, f"from_{client[:3]}", True)
         self.storage[f"by_{client[:3]}"] = 1
+        self.send(client, Done(1))
 
 
 CLIENTS = {"ada": [Call("n1", Go())]}
