@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import inspect
 import json
+import re
 import shutil
 import sqlite3
 import sys
+import tarfile
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import asdict
@@ -19,11 +21,15 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-from ds101 import Simulation, Trace
+from ds101 import Simulation, Trace, __version__
 from ds101.labs import judge
+from ds101.labs.checking import reports
+from ds101.labs.checks_version import VERSIONS
+from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
+from ds101.labs.specification import Effort, find_lab
 from ds101.labs.submission import parts_in
 from tests.project.compatibility.public import commands, find, parameters
-from tests.project.compatibility.record import Adder, empty_clone, run, run_module
+from tests.project.compatibility.record import SAVING_LABS, Adder, broken_by, empty_clone, run, run_module
 
 RELEASES = sorted(ROOT.glob("tests/project/compatibility/format*"))
 REPLAYS = [
@@ -138,6 +144,62 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
     assert list(finding.steps) == [CORRECTED_STEPS.get(step, step) for step in saved["steps"]]
     if "verdict" in saved:
         assert finding.verdict.name == saved["verdict"]
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize("lab", SAVING_LABS)
+@for_each("saved-counterexamples")
+def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(recorded: Path, lab, tmp_path, monkeypatch):
+    (path,) = recorded.glob(f"{lab}-*.json")
+    entry = json.loads(path.read_bytes())
+    # A counterexample from another version of the checks is deleted on purpose, but its format must stay readable.
+    monkeypatch.setitem(VERSIONS, lab, int(entry["version"]))
+    monkeypatch.delenv(IGNORE_SAVED)
+    shutil.copytree(recorded, tmp_path / FOLDER)
+    solution = recorded.parent / f"{lab}.py"
+    parts, saved = parts_in(solution, lab), SavedCounterexamples(find_lab(lab), tmp_path)
+
+    *_, (replayed, _) = reports(lab, *parts, effort=Effort(replay="last"), saved=saved)
+    assert replayed.broken
+    assert replayed.findings[entry["title"]].replay == entry["shown"]
+    *_, (checked, _) = reports(lab, *parts, only=broken_by(solution), effort=Effort(), saved=saved)
+    assert checked.broken
+    assert checked.from_saved
+
+
+def archived_files(path: Path) -> dict[str, bytes]:
+    with tarfile.open(path) as archive:
+        return {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
+
+
+@pytest.mark.grading
+@pytest.mark.needs("linux")
+@for_each("course.tar.xz")
+def test_a_course_folder_is_upgraded_and_keeps_its_grades_and_files(recorded: Path, tmp_path):
+    files = archived_files(recorded)
+    for name, content in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes(content)
+    course, old = tmp_path / "course", json.loads(files["course/ds101-course.json"])
+
+    report = run_module(course, "ds101", "export", "--output", "again.csv").stderr
+    if old["version"] != __version__:
+        assert f"upgraded from {old['version']} to {__version__}." in report
+        assert ("No grades are stale." in report) == (old["checks"]["lab05"] == VERSIONS["lab05"]), report
+    record = json.loads((course / "ds101-course.json").read_bytes())
+    assert record == old | {"version": __version__, "checks": VERSIONS}
+    assert (course / "again.csv").read_bytes() == files["course/marks.csv"]
+    own = re.compile(r"course/(my|slides/|submitted/|autograded/|deadlines|grading_secret)")
+    assert [name for name in files if own.match(name) and (tmp_path / name).read_bytes() != files[name]] == []
+
+
+@for_each()
+def test_no_sample_contains_a_path_from_the_machine_that_recorded_it(release):
+    paths = (path for path in release.rglob("*") if path.is_file() and path.suffix != ".pyc")
+    files = {str(path.relative_to(release)): path.read_bytes() for path in paths}
+    for archive in release.glob("*.tar.xz"):
+        files |= archived_files(archive)
+    assert [name for name, content in files.items() if re.search(rb"/(tmp|home|root|work|Users)/", content)] == []
 
 
 @pytest.mark.grading

@@ -86,11 +86,13 @@ def parameters(target: Any) -> str:
 def commands() -> dict[str, str]:
     """Return the options of each `ds101` command, and the positions of its positional arguments."""
     from ds101.cli import app
+    from ds101.maelstrom.options import parser
 
-    subcommands = typer.main.get_command(app).commands
+    # `ds101 maelstrom` only forwards its arguments to the parser of its one subcommand.
+    subcommands = typer.main.get_command(app).commands | {"maelstrom test": typer.main.get_command(parser)}
     return {name: " ".join(_options(command.params)) for name, command in sorted(subcommands.items())}
 
 
 def _options(params: list[Any]) -> Iterator[str]:
     for position, param in enumerate(params, start=1):
-        yield from param.opts if param.opts[0].startswith("-") else [str(position)]
+        yield from (*param.opts, *param.secondary_opts) if param.opts[0].startswith("-") else [str(position)]

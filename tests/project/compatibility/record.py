@@ -1,15 +1,18 @@
 """Record a release's API and samples of its stored data, for `tests/project/test_compatibility.py`.
 
-Run this once in a checkout of the release, with a new folder as its argument:
+Run this once in a checkout of the release, on Linux with bubblewrap, with a new folder as its argument:
 
-    PYTHONPATH=.:tests/support python tests/project/compatibility/record.py FOLDER
+    PYTHONPATH=$PWD:$PWD/tests/support python tests/project/compatibility/record.py FOLDER
+
+If the release has an older version of this script, first copy this folder's Python files over those in the checkout.
 
 Put the folder next to this file, and name it after the data format and the release, as in `format1-0.9.0`. It must
-already contain buggy solutions, named `labNN.py`. A line `# Breaks: TITLE` in such a file limits its checks to that
-property.
+already contain buggy solutions, named `labNN.py`, which can be copied from the previous release's folder. A line
+`# Breaks: TITLE` in such a file limits its checks to that property.
 
-`format1` was recorded at commit 2867a8f, and `format1-0.9.0` at version 0.9.0 (commit 821083b). They are the
-baselines for later versions, so never record them again.
+`format1` was recorded at commit 2867a8f, `format1-0.9.0` at version 0.9.0 (commit 821083b), and `format1-0.18.0` at
+version 0.18.0 (commit 9fe5769), which still writes format 1. They are the baselines for later versions, so never record
+them again.
 """
 
 from __future__ import annotations
@@ -21,6 +24,7 @@ import shutil
 import sqlite3
 import subprocess
 import sys
+import tarfile
 import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import closing, suppress
@@ -32,10 +36,13 @@ from paths import ROOT
 
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, on
 from ds101.labs import judge
+from ds101.labs.saved_counterexamples import FOLDER as SAVED_FOLDER
 from ds101.labs.submission import parts_in
 from tests.project.compatibility.public import commands, describe, public_names
+from tests.project.compatibility.stage_lines import record_stages
 
 SOLVED = "lab05-logical-clocks"
+SAVING_LABS = ("lab01", "lab02", "lab06", "lab09")  # Together, they save test cases, interleavings and trials.
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
 
 
@@ -82,13 +89,17 @@ def run(world: Any) -> Trace:
     return world.trace
 
 
+def broken_by(solution: Path) -> str:
+    """Return the title of the property that a buggy solution names, or an empty string."""
+    return "".join(re.findall(r"^# Breaks: (.*)", solution.read_text(encoding="utf-8"), re.M))
+
+
 def replays(folder: Path) -> Iterator[dict[str, Any]]:
     """Yield the replay lines from the reports on the buggy solutions, with their steps if those are reproducible."""
     for path in sorted(folder.glob("lab*.py")):
         parts = parts_in(path, path.stem)
-        only = "".join(re.findall(r"^# Breaks: (.*)", path.read_text(encoding="utf-8"), re.M))
         for runtime in ("orders", "simulation"):
-            report = judge(path.stem, *parts, only=only, worlds=frozenset([runtime]))
+            report = judge(path.stem, *parts, only=broken_by(path), worlds=frozenset([runtime]))
             for title, finding in report.findings.items():
                 if finding.steps and finding.replay:
                     replayed = judge(path.stem, *parts, replay=finding.replay).findings[title]
@@ -120,12 +131,14 @@ def gradebook(folder: Path) -> None:
         (folder / "marks.csv").write_text(export(course))
 
 
-def run_module(folder: Path, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    """Run `python -m` in a folder, and fail if the command does."""
-    environment = os.environ | {"PYTHONPATH": str(folder), "PYTHONUTF8": "1"}  # Kernels must use the folder's code too.
+def run_module(folder: Path, *arguments: str | Path, status: int = 0) -> subprocess.CompletedProcess[str]:
+    """Run `python -m` in a folder, and fail if the command has another exit status."""
+    # Kernels must use the same code too, even if the environment has another checkout installed.
+    code = folder if (folder / "ds101").exists() else ROOT
+    environment = os.environ | {"PYTHONPATH": str(code), "PYTHONUTF8": "1"}
     command = [sys.executable, "-m", *arguments]
     result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, encoding="utf-8")
-    assert result.returncode == 0, result.stdout + result.stderr
+    assert result.returncode == status, result.stdout + result.stderr
     return result
 
 
@@ -158,6 +171,51 @@ def solved_notebook(folder: Path) -> None:
     nbformat.write(solved(released, source, tasks), folder / f"{SOLVED}.ipynb")
 
 
+def saved_counterexamples(folder: Path) -> None:
+    """Save the files that `ds101 check` writes next to some of the buggy solutions."""
+    with tempfile.TemporaryDirectory() as temporary:
+        for lab in SAVING_LABS:
+            path = Path(shutil.copy(folder / f"{lab}.py", temporary))
+            run_module(path.parent, "ds101", "check", lab, path.name, "--only", broken_by(path), status=1)
+        saved = Path(temporary, SAVED_FOLDER)
+        shutil.copytree(saved, folder / "saved-counterexamples", ignore=shutil.ignore_patterns(".gitignore"))
+
+
+def course_folder(folder: Path) -> None:
+    """Save a course from `ds101 init`, with settings, a copied deck, an own lab and two graded submissions."""
+    with tempfile.TemporaryDirectory() as temporary:
+        run_module(Path(temporary), "ds101", "init", "course")
+        course, downloads = Path(temporary, "course"), Path(temporary, "downloads")
+        (course / "grading_secret").write_text("0" * 64 + "\n")
+        with (course / "deadlines.csv").open("a") as deadlines:
+            deadlines.write("lab05,,2026-01-01 12:00,UTC,0,10,50\n")
+        with (course / "my_course.py").open("a") as settings:
+            settings.write("c.Ds101.workers = 2\n")
+        for student, source in (("ada", folder), ("bob", ROOT / "labs" / SOLVED)):
+            (downloads / student).mkdir(parents=True)
+            shutil.copy(source / f"{SOLVED}.ipynb", downloads / student)
+        run_module(course, "ds101", "collect", "lab05", downloads)
+        for submission in course.glob(f"submitted/*/{SOLVED}"):
+            (submission / "timestamp.txt").write_text("2026-01-03 11:00:00 UTC")
+        run_module(course, "ds101", "grade", "lab05")
+        run_module(course, "ds101", "export", "--output", "marks.csv")
+        run_module(course, "ds101", "copy", "01", "--deck")
+        run_module(course, "ds101", "new-lab", "ticket-office")
+        # An archive is needed because the course's own .gitignore would keep most of its files out of git.
+        with tarfile.open(folder / "course.tar.xz", "w:xz") as archive:
+            archive.add(course, "course", filter=_archived)
+
+
+def _archived(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+    """Leave out the owner, the caches and the built-in labs that were not graded, which ds101 writes again."""
+    path = Path(member.name)
+    if path.name == "__pycache__" or (path.match("course/solutions/lab[0-4]*") and path.name != SOLVED):
+        return None
+    member.uid = member.gid = 0
+    member.uname = member.gname = ""
+    return member
+
+
 def main(folder: Path) -> None:
     def save(name: str, lines: Iterable[str]) -> None:
         (folder / name).write_text("\n".join(lines) + "\n", encoding="utf-8")
@@ -173,6 +231,9 @@ def main(folder: Path) -> None:
     gradebook(folder)
     instructor_files(folder)
     solved_notebook(folder)
+    saved_counterexamples(folder)
+    course_folder(folder)
+    record_stages(folder)
 
 
 if __name__ == "__main__":

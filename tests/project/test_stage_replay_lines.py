@@ -1,0 +1,66 @@
+"""A replay line for each stage of each lab, as an earlier release printed it, still gives the same verdict.
+
+`compatibility/stage_lines.py` recorded the lines. Never edit them: a failure means that a student's line stops working.
+"""
+
+import json
+
+import pytest
+from paths import ROOT
+
+from ds101.labs.replay_outcome import ReplayOutcome, outcome_of
+from ds101.labs.specification import find_lab
+from tests.project.compatibility.stage_lines import replay, stage_names
+
+SAMPLES = ROOT / "tests/project/compatibility"
+FILES = sorted(SAMPLES.glob("format*/stages/lab*.json"))
+# The number of stages in each lab of release 0.18.0. For lab01, which has no stages, it is the number of properties.
+STAGE_COUNTS = {
+    "lab00": 1, "lab01": 16, "lab02": 14, "lab03": 25, "lab04": 22, "lab05": 17, "lab06": 7,
+    "lab07": 11, "lab08": 15, "lab09": 10, "lab10": 12, "lab11": 18, "lab12": 13, "lab13": 17,
+}  # fmt: skip
+
+
+def for_each_line(*, real: bool) -> pytest.MarkDecorator:
+    """Run a test on each line that runs nodes on real processes, or on each of the other lines."""
+    lines = [
+        pytest.param(path, entry, id=f"{path.parents[1].name} {path.stem} {stage}")
+        for path in FILES
+        for stage, entry in json.loads(path.read_bytes()).items()
+        if (": real " in entry["line"]) == real
+    ]
+    return pytest.mark.parametrize(("path", "entry"), lines)
+
+
+def replayed(path, entry):
+    source = (path.parents[1] / f"solutions/{path.stem}.py").read_text(encoding="utf-8")
+    return replay(path.stem, source, entry["edits"], entry["line"])
+
+
+def test_every_stage_of_every_lab_of_release_0_18_0_has_a_line():
+    recorded = {path.stem: json.loads(path.read_bytes()) for path in SAMPLES.glob("format1-0.18.0/stages/*.json")}
+    assert {lab: len(entries) for lab, entries in recorded.items()} == STAGE_COUNTS
+    for lab, entries in recorded.items():
+        stages = [stage for prop in find_lab(lab).properties for stage in prop.data.get("stages", ())]
+        known = {*stage_names(find_lab(lab)), *(name for stage in stages for name in stage.former_stages)}
+        assert set(entries) <= known, "If a stage was replaced, add its key to `former_stages` of the new one."
+        for name, entry in entries.items():
+            assert f" {name}: " in entry["line"] if stages else entry["line"].startswith(f"{name} ")
+
+
+@pytest.mark.cluster
+@for_each_line(real=False)
+def test_a_line_still_gives_its_verdict(path, entry):
+    finding = replayed(path, entry)
+    assert outcome_of(finding) is not ReplayOutcome.NOT_APPLICABLE, finding.headline
+    assert finding.verdict.name == entry["verdict"], finding.headline
+
+
+@pytest.mark.extended
+@pytest.mark.cluster
+@for_each_line(real=True)
+def test_a_line_on_real_processes_still_runs_and_passes(path, entry):
+    # Timing decides whether such a run exercises its property, so it may either hold or be inconclusive.
+    finding = replayed(path, entry)
+    assert outcome_of(finding) is ReplayOutcome.NOT_BROKEN, finding.headline
+    assert finding.trace
