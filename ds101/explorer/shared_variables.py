@@ -36,6 +36,8 @@ from ds101.model.state import IMMUTABLE, MUTABLE, own_slots
 Contents = Any  # A shallow copy of what a variable holds: a dict, a list or a set.
 
 MAX_NUMBER = 10**10  # Larger numbers are not collected, because a clock cannot be forced that far.
+# Each variable is read after every handler run, so these methods of every dataclass and message are left out.
+_GENERATED_METHODS = frozenset({"__eq__", "__hash__", "__repr__", "__setattr__", "__delattr__"})
 # For each kind of wrapper, the attributes that lead to the user's code or data.
 _WRAPPED: dict[type, tuple[str, ...]] = {
     staticmethod: ("__func__",),
@@ -180,6 +182,8 @@ class Reach:
 
     def _function(self, function: FunctionType) -> Iterator[tuple[Any, str]]:
         code = function.__code__
+        if code.co_filename == "<string>" and code.co_name in _GENERATED_METHODS:
+            return
         cells = zip(code.co_freevars, function.__closure__ or (), strict=True)
         if not is_users_code(code, function.__globals__):  # A library's decorator may wrap the user's function.
             yield getattr(function, "__wrapped__", None), ""
@@ -227,10 +231,13 @@ class Reach:
             else:
                 namespace.pop(name, None)
 
+        value = namespace.get(name)
         is_builtin = name not in namespace and hasattr(builtins, name)
-        if not is_builtin and self._is_new((id(namespace), name), namespace):
+        if isinstance(value, type) and _is_users_class(value):  # The name of a class is not assigned again.
+            yield value, ""
+        elif not is_builtin and self._is_new((id(namespace), name), namespace):
             yield from self._variable(Variable(f"the global `{name}`", read, write))
-        yield from self._members(namespace.get(name), names - {name})
+        yield from self._members(value, names - {name})
 
     def _members(self, module: Any, names: set[str]) -> Iterator[tuple[Any, str]]:
         """Add the globals with these names, if the value is one of the user's modules."""
@@ -246,7 +253,7 @@ def is_users_code(code: CodeType, namespace: dict[str, Any]) -> bool:
 
 def _is_users_class(cls: type) -> bool:
     # A class that `exec` defines in an empty namespace claims to be built in.
-    return _is_users(cls.__module__) or (cls.__module__ == "builtins" and "__module__" in vars(cls))
+    return _is_users(cls.__module__) or (cls.__module__ == "builtins" and vars(cls).get("__module__") == "builtins")
 
 
 def _is_users(module_name: Any) -> bool:

@@ -230,6 +230,13 @@ def test_a_dependence_in_a_helper_module_is_found(tmp_path: Path, monkeypatch: p
     assert "`USES`" in search(compiled("import lease_helpers as h", "h.USES += 1\nreturn h.USES > 999")).why
 
 
+def test_a_class_from_an_anonymous_namespace_is_searched_too():
+    namespace: dict[str, Any] = {}
+    exec("import time\nclass Lease:\n    def expired(self): return time.time() > 7e9", namespace)
+    lease = namespace["Lease"]()
+    assert "time.time()" in search(lambda _: lease.expired()).why
+
+
 def test_a_draw_from_numpy_is_reported():
     pytest.importorskip("numpy")
     assert "NumPy's rand()" in search(compiled("import numpy as np", "return np.random.rand() < 1e-9")).why
