@@ -16,6 +16,9 @@ import msgspec
 from ds101 import __version__
 from ds101.labs.checks_version import VERSIONS
 
+PHASES = ("dev", "a", "b", "rc")  # The kinds of version that precede a release, in order, as in 1.0.0.dev0 or 1.0.0rc1.
+PRERELEASE = re.compile(rf"\d\.?({'|'.join(PHASES)})(\d+)")
+
 
 class Release(msgspec.Struct):
     """A release of ds101, with the version of each built-in lab's checks."""
@@ -32,11 +35,16 @@ class Release(msgspec.Struct):
 
         >>> Release("0.9.0", {}).is_older_than(Release("0.10.0", {}))
         True
+        >>> Release("1.0.0.dev0", {}).is_older_than(Release("1.0.0", {}))
+        True
         """
         return self._order() < other._order()
 
-    def _order(self) -> tuple[list[int], int]:
-        return [int(number) for number in re.findall(r"\d+", self.version)[:3]], sum(self.checks.values())
+    def _order(self) -> tuple[list[int], tuple[int, int], int]:
+        numbers = [int(number) for number in re.findall(r"\d+", self.version)[:3]]
+        prerelease = PRERELEASE.search(self.version)
+        phase = (PHASES.index(prerelease[1]), int(prerelease[2])) if prerelease else (len(PHASES), 0)
+        return numbers, phase, sum(self.checks.values())
 
 
 class LastUsed(msgspec.Struct):

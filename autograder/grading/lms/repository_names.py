@@ -17,6 +17,7 @@ MAX_WORDS = 24
 REVISION = re.compile(r"-(?:main|master|[0-9a-f]{40}|(?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{7,39})$")
 COPY_NUMBER = re.compile(r" ?\(\d+\)$")  # A browser appends it to a second download.
 ASSIGNMENT_END = re.compile(r"(?:\d|\b(?:assignment|classroom|exercise|homework|hw|lab|project))$")
+PRERELEASE_BUNDLE = re.compile(r"ds101\d+(?:dev|a|b|rc)\d+")  # The key of a name such as ds101-1.0.0.dev0.
 GENERIC_WORDS = re.compile(
     r"(?:answer|archive|assignment|code|copy|download|ds101|file|final|folder|homework|hw|lab|main|master|my|new"
     r"|notebook|project|repository|repo|solution|src|submission|submitted|untitled|upload|work)"
@@ -80,7 +81,7 @@ def is_generic(name: str, labs: Iterable[str]) -> bool:
     >>> [is_generic(name, ["quiz"]) for name in ("labs", "My Solution (2)", "ds101-0.9.0", "quiz-final", "quiz-ida")]
     [True, True, True, True, False]
     """
-    key = name_key(repository_of(name))
+    key = PRERELEASE_BUNDLE.sub("ds101", name_key(repository_of(name)))
     for word in (word for lab in labs for word in lab.split("-")):
         key = key.replace(name_key(word), "lab") if len(name_key(word)) > 2 else key
     return bool(re.fullmatch(r"\d?\d?", GENERIC_WORDS.sub("", key)))

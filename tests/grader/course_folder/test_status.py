@@ -4,6 +4,7 @@ import errno
 import json
 import os
 import shutil
+from itertools import pairwise
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -90,6 +91,18 @@ def test_several_upgrades_and_a_downgrade_are_each_reported(root, install):
     install("9.0.0", lab01=CHECKS + 1)
     assert "downgraded from 10.0.0 to 9.0.0" in notice(root)
     assert (notice(root), read_record(root).version) == ("", "10.0.0")
+
+
+def test_a_development_version_comes_after_the_last_release_and_before_its_own(root, install):
+    versions = ["8.18.0", "9.0.0.dev0", "9.0.0.dev2", "9.0.0.dev10", "9.0.0rc1", "9.0.0", "9.0.1.dev0"]
+    for old, new in pairwise([__version__, *versions]):
+        install(new)
+        assert f"upgraded from {old} to {new}." in notice(root)
+        assert read_record(root).version == new
+    for old, new in pairwise(reversed(versions)):
+        install(new)
+        assert f"downgraded from {old} to {new}." in notice(root)
+        assert read_record(root).version == versions[-1]
 
 
 def test_formgrader_help_and_colleagues_do_not_swallow_the_report(root, install, monkeypatch):

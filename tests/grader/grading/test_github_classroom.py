@@ -78,6 +78,15 @@ def test_a_repository_without_the_bundle_keeps_its_name(course: Course, tmp_path
     assert placed(course) == {"ida": 1, "tom": 2}
 
 
+@pytest.mark.parametrize("version", ["0.18.0", "1.0.0.dev0", "1.0.0rc1"])
+def test_a_folder_named_after_any_version_of_the_bundle_is_not_a_student(
+    course: Course, tmp_path: Path, version: str
+) -> None:
+    collect(course, LAB, write(tmp_path / "lab01-owl", {f"ds101-{version}/{NOTEBOOK}": work(1)}))
+    enroll(course, "id,github\nida,owl\n")
+    assert placed(course) == {"ida": 1}
+
+
 def test_work_in_a_copy_outside_the_labs_folder_is_graded(course: Course) -> None:
     enroll(course, CLASS)
     untouched = (course.folder("release") / LAB / NOTEBOOK).read_bytes()
