@@ -49,7 +49,7 @@ mutants: install  ## run mutation testing for all labs, or for one: make mutants
 counterexamples: install  ## store a counterexample for each rule that has none: make counterexamples LAB=lab09
 	$(BIN)/python -m autograder.mutants --counterexamples $(LAB)
 
-versions: install  ## record the trials and points of each lab whose version was raised
+versions: install  ## record the trials and points of each lab whose version is not released yet
 	$(BIN)/python tests/support/lab_digests.py
 
 lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources

@@ -7,10 +7,11 @@ import sys
 from dataclasses import replace
 
 import pytest
-from lab_digests import RECORD, conflicts, current_digests, digest, record_versions
+from lab_digests import RECORD, RELEASED, conflicts, current_digests, digest, is_release, record_versions
 from paths import ROOT
 from requirements import require
 
+from ds101 import __version__
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.specification import Lab, find_lab
 from ds101.labs.stages import ModelCheckStage, SimulationStage
@@ -26,8 +27,15 @@ def test_every_built_in_lab_with_graded_checks_has_a_version():
 @pytest.mark.slow
 def test_each_lab_has_the_trials_and_points_of_its_version():
     record = json.loads(RECORD.read_text(encoding="utf-8"))
-    assert list(conflicts(record, VERSIONS, current_digests())) == []
+    released = json.loads(RELEASED.read_text(encoding="utf-8"))
+    assert list(conflicts(record, VERSIONS, current_digests(), released)) == []
     assert [lab for lab in VERSIONS if str(VERSIONS[lab]) not in record.get(lab, {})] == [], "Run `make versions`."
+
+
+def test_a_release_marks_the_versions_of_its_checks_as_released():
+    assert [is_release(version) for version in ("0.18.0", "1.0.0.dev0", "1.0.0")] == [True, False, True]
+    if is_release(__version__):
+        assert json.loads(RELEASED.read_text(encoding="utf-8")) == VERSIONS, "Run `make versions`."
 
 
 @pytest.mark.extended
@@ -67,9 +75,21 @@ def test_a_digest_covers_points_cases_trials_settings_and_sizes_but_not_function
 def test_only_a_new_version_can_be_recorded(tmp_path):
     path = tmp_path / "digests.json"
     path.write_text('{"lab01": {"2": "old"}}')
-    for version, message in ((2, "Raise its version"), (1, "can only increase")):
+    released = {"lab01": 2}
+    for version, message in ((2, "Raise its version"), (1, "can only increase"), (4, "Set it to 3")):
         with pytest.raises(SystemExit, match=message):
-            record_versions(path, {"lab02": 1, "lab01": version}, {"lab02": "first", "lab01": "new"})
+            record_versions(path, {"lab02": 1, "lab01": version}, {"lab02": "first", "lab01": "new"}, released)
         assert path.read_text() == '{"lab01": {"2": "old"}}'
-    record_versions(path, {"lab01": 3}, {"lab01": "new"})
+    record_versions(path, {"lab01": 3}, {"lab01": "new"}, released)
     assert json.loads(path.read_text()) == {"lab01": {"2": "old", "3": "new"}}
+
+
+def test_a_version_can_be_recorded_again_or_withdrawn_until_it_is_released(tmp_path):
+    path = tmp_path / "digests.json"
+    path.write_text('{"lab01": {"2": "old", "3": "new"}, "lab14": {"1": "first"}}')
+    record_versions(path, {"lab01": 3, "lab14": 1}, {"lab01": "newer", "lab14": "second"}, {"lab01": 2})
+    assert json.loads(path.read_text()) == {"lab01": {"2": "old", "3": "newer"}, "lab14": {"1": "second"}}
+    with pytest.raises(SystemExit, match="Raise its version"):
+        record_versions(path, {"lab01": 3}, {"lab01": "newest"}, {"lab01": 3})
+    record_versions(path, {"lab01": 2}, {"lab01": "old"}, {"lab01": 2})
+    assert json.loads(path.read_text())["lab01"] == {"2": "old"}

@@ -1,5 +1,7 @@
 """Digests of the trials and points of each built-in lab. `make versions` runs this file to record new versions.
 
+The digest of a released version never changes. A version that has not been released yet can be recorded again.
+
 A digest describes values, never code. It has no name of a module, a function or a private class, so refactoring a lab
 does not change it. It also cannot see the logic of a check or of a harness node.
 
@@ -23,21 +25,27 @@ from typing import Any
 
 import msgspec
 
-from ds101 import Message, Node
+from ds101 import Message, Node, __version__
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.specification import Lab, Property, find_lab
 from ds101.trials import Trial, TrialGenerator
 
 ROOT = Path(__file__).parents[2]
 RECORD = ROOT / "tests/project/lab_digests.json"
+RELEASED = ROOT / "tests/project/released_checks.json"  # the version of each lab in the last release
 SIZE = 2  # With a size of 1, a digest could not show how the number of trials grows with the size.
 DIGITS = 9  # The last digits of a logarithm can differ between platforms.
 GRADING_SIZE = re.compile(r"^seed, size = \d+, (\d+)$", re.MULTILINE)
 CHANGED = (
     "The trials or points of {lab} differ from those of version {version}. "
-    "Raise its version in ds101/labs/checks_version.py, and run `make versions` and `make notebooks`."
+    "Raise its version in ds101/labs/checks_version.py, unless it has been raised since the last release. "
+    "Then run `make versions` and `make notebooks`."
 )
 LOWERED = "{lab} is at version {version}, but version {latest} has been recorded. A version can only increase."
+RAISED_TWICE = (
+    "{lab} is at version {version}, but a lab gets at most one new version between releases. "
+    "Set it to {allowed} in ds101/labs/checks_version.py, and run `make versions` to record that version again."
+)
 
 Record = dict[str, dict[str, str]]  # the digest of each version of each lab
 
@@ -58,27 +66,46 @@ def current_digests() -> dict[str, str]:
     return {lab: digest(find_lab(lab), _grading_sizes(lab)) for lab in VERSIONS}
 
 
-def conflicts(record: Record, versions: Mapping[str, int], digests: Mapping[str, str]) -> Iterator[str]:
+def conflicts(
+    record: Record, versions: Mapping[str, int], digests: Mapping[str, str], released: Mapping[str, int]
+) -> Iterator[str]:
     """Yield a message for each lab that contradicts what has been recorded."""
     for lab, version in versions.items():
         recorded = record.get(lab, {})
         latest = max(map(int, recorded), default=version)
         if version < latest:
             yield LOWERED.format(lab=lab, version=version, latest=latest)
+        elif version > (allowed := released.get(lab, 0) + 1):
+            yield RAISED_TWICE.format(lab=lab, version=version, allowed=allowed)
         elif recorded.get(str(version), digests[lab]) != digests[lab]:
             yield CHANGED.format(lab=lab, version=version)
 
 
-def record_versions(path: Path, versions: Mapping[str, int], digests: Mapping[str, str]) -> None:
-    """Add the digest of each new version to a file, or exit without writing it if there is a conflict."""
-    record: Record = json.loads(path.read_text(encoding="utf-8"))
-    if problems := list(conflicts(record, versions, digests)):
+def record_versions(
+    path: Path, versions: Mapping[str, int], digests: Mapping[str, str], released: Mapping[str, int]
+) -> None:
+    """Write the digest of each unreleased version to a file, or exit without writing it if there is a conflict."""
+    before: Record = json.loads(path.read_text(encoding="utf-8"))
+    record = {
+        lab: {version: value for version, value in recorded.items() if int(version) <= released.get(lab, 0)}
+        for lab, recorded in before.items()
+    }
+    if problems := list(conflicts(record, versions, digests, released)):
         sys.exit("\n".join(problems))
     for lab, version in versions.items():
-        if str(version) not in record.setdefault(lab, {}):
-            record[lab][str(version)] = digests[lab]
+        record.setdefault(lab, {})[str(version)] = digests[lab]
+        if record[lab] != before.get(lab):
             print(f"Recorded version {version} of {lab}.")
-    path.write_text(json.dumps(record, indent=2) + "\n", encoding="utf-8")
+    _write_json(path, record)
+
+
+def is_release(version: str) -> bool:
+    """Return whether a version of ds101 is a release, which fixes the versions of its checks."""
+    return ".dev" not in version
+
+
+def _write_json(path: Path, content: object) -> None:
+    path.write_text(json.dumps(content, indent=2) + "\n", encoding="utf-8")
 
 
 def plain(value: Any) -> Any:
@@ -157,4 +184,6 @@ def _grading_sizes(lab: str) -> list[int]:
 
 
 if __name__ == "__main__":
-    record_versions(RECORD, VERSIONS, current_digests())
+    record_versions(RECORD, VERSIONS, current_digests(), json.loads(RELEASED.read_text(encoding="utf-8")))
+    if is_release(__version__):
+        _write_json(RELEASED, VERSIONS)
