@@ -56,8 +56,8 @@ class DuplicatingNetworkSpace(Space):
                 for delta, mask in sending:
                     add((state + delta) | mask)
             else:
-                for delta, mask in sending:
-                    add((state + delta) | (mask & receivable))
+                for delta, mask in sending:  # A node that restarts can already send to itself.
+                    add((state + delta) | (mask & (receivable | component.inbox)))
             for move in others:
                 cost = move[0]
                 if cost < 0:
@@ -87,8 +87,9 @@ class DuplicatingNetworkSpace(Space):
         paid = self.environments.pay(fields[-1], move.cost if move.cost >= 0 else -1 - move.cost)
         if paid is not None:
             self.activity.resent |= state & move.mask
-            after = (state + move.delta + paid) | (move.mask & receivable)
-            states.append(after & ~self.components[move.step.position].inbox if move.clears else after)
+            own_inbox = self.components[move.step.position].inbox
+            after = (state + move.delta + paid) | (move.mask & (receivable | own_inbox))
+            states.append(after & ~own_inbox if move.clears else after)
 
     def _enabled(self, component: Component, local: int, state: State) -> list[Move]:
         """Return all moves of one node or client."""

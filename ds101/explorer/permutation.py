@@ -13,7 +13,7 @@ from ds101.explorer.message_table import Envelope, bits_of
 from ds101.explorer.space import Space, State
 from ds101.explorer.timer_order import PendingTimer
 from ds101.explorer.transitions import Event, Local
-from ds101.model.messages import decode_body, encode
+from ds101.model.messages import body_of, decode_body
 from ds101.world.effects import TimerKey, encode_json
 
 
@@ -86,9 +86,11 @@ class Permutation:
         return None if reply is None else (reply[0], self._body(*reply))
 
     def _body(self, type_name: str, body: bytes) -> bytes:
-        codec = self.space.codec
-        message = decode_body(self.space.types[type_name], msgspec.json.decode(body))
-        return encode_json(encode(codec.decode(renamed(codec.encode(message), self.names)))["body"])
+        codec, kind = self.space.codec, self.space.types[type_name]
+        message = decode_body(kind, msgspec.json.decode(body))
+        permuted = codec.decode(renamed(codec.encode(message), self.names))
+        # The canonical form sorts the fields by name. Decoding restores the order that a handler's message has.
+        return encode_json(body_of(decode_body(kind, body_of(permuted))))
 
     def timer(self, name: TimerKey) -> TimerKey:
         """Return a timer key with the node names in it permuted."""

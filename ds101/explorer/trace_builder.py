@@ -147,7 +147,8 @@ class _TraceBuilder:
         if receiver is None:
             self._drop(envelope, "the call has ended")
             return False
-        if receiver < len(self.space.nodes) and fields[receiver] in self.space.tables[receiver].down:
+        was_down = receiver < len(self.space.nodes) and fields[receiver] in self.space.tables[receiver].down
+        if was_down and envelope.dst != lane:  # A node that sends to itself has just restarted.
             self._drop(envelope, f"{envelope.dst} is down")
         elif self.space.is_cut(fields, receiver, self.space.messages.positions[lane]):
             self._drop(envelope, "partition")
