@@ -187,4 +187,5 @@ def test_a_naive_search_finds_the_same_number_of_states(network: str, n: int, cr
     """The naive search copies and compares whole states, without transition tables, bit masks or ids."""
     result = explore(ManyCrashPoints, n, network=network, crashes=crashes, timers=timers)
     assert result.exhausted
-    assert result.states == Naive(ManyCrashPoints, n, network, crashes, timers).count()
+    naive = Naive(ManyCrashPoints, n, network, skips_no_ops=True)
+    assert result.states == naive.count(crashes=crashes, timers=timers)

@@ -1,0 +1,254 @@
+"""`explore` agrees with a naive search on generated protocols, for every network, budget and option."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from functools import cache
+from itertools import permutations
+from random import Random
+from typing import Any
+
+import pytest
+from generated_protocols import Ask, Note, protocol
+from naive_search import DEFAULT_BUDGETS, UNLIMITED, Naive, NaiveView, State, with_budgets
+
+from ds101 import Call, Verdict, explore
+from ds101.explorer import Exploration, Witness, api, random_walk
+
+MAX_STATES = 200  # If the naive search finds more, both searches stop at the depth that it has reached.
+FAULT = re.compile(r"crash|@|restart|timeout|cut:|lose:|twice:")
+Predicate = Callable[[Any], bool]
+Facts = tuple[str, ...]
+
+
+class Case:
+    """A generated protocol with options for `explore`, and the states that the naive search finds for them."""
+
+    def __init__(self, network: str, budget: str, seed: int, *, live: bool = False) -> None:
+        random = self.random = Random(f"{network} {budget} {seed}")
+        has_start, is_symmetric = seed % 2 == 0, not live and random.random() < 0.5
+        self.budgets = budgets_around(budget, random) | ({"timers": None} if live else {})
+        has_client = self.budgets.get("timeouts", 0) != 0 or random.random() < 0.3
+        clients = {"c1": [Call("n1", Ask())] * random.randint(1, 2)} if has_client else {}
+        n = 3 if is_symmetric and has_client else 2 if live else random.randint(2, 3)
+        # A crash in the middle of a broadcast distinguishes the receivers.
+        broadcasts = not is_symmetric or self.budgets.get("crashes", 0) == 0
+        self.node_class = protocol(random, broadcasts=broadcasts, raises=not live and random.random() < 0.2)
+        self.reads_sent, self.reads_history = random.random() < 0.4, has_client and random.random() < 0.7
+        self.naive = Naive(self.node_class, n, network, clients, records_sent=self.reads_sent)
+        self.members = self.naive.names[has_client:] if is_symmetric else ()
+        self.start, self.initial = self.random_start() if has_start else ([], self.naive.initial_states(self.budgets))
+        self.prune = has_total(random.randint(2, 3)) if not live and random.random() < 0.25 else never
+        self.view = cache(lambda state: NaiveView(self.naive, state))
+        self.levels, self.deeper = self.search()
+        self.options = {
+            "n": n,
+            "network": network,
+            "clients": clients,
+            "symmetry": self.members,
+            "start": " ".join(self.start),
+            "prunes": self.prune,
+            "depth": len(self.levels) - 1 if self.deeper else None,
+            **self.budgets,
+        }
+
+    def random_start(self) -> tuple[list[str], dict[str, State]]:
+        """Return a schedule that ignores the budgets, and the state from which the search continues."""
+        state, tokens = self.naive.initial_states(UNLIMITED)[""], []
+        for _ in range(self.random.randint(1, 6)):
+            steps = [step for step in self.naive.steps(state) if step.after not in (None, state)]
+            faults = [step for step in steps if FAULT.search(step.token)]
+            others = [step for step in steps if step not in faults]
+            token, state = self.random.choice(others if others and self.random.random() < 0.6 else steps)
+            tokens.append(token)
+        return tokens, {" ".join(tokens): with_budgets(state, self.budgets)}
+
+    def is_pruned(self, state: State) -> bool:
+        return self.prune(self.view(state))
+
+    def search(self) -> tuple[list[set[State]], set[State]]:
+        """Return the first levels of the naive search, and the next level if there is one."""
+        levels: list[set[State]] = []
+        for level in self.naive.levels(self.initial.values(), self.is_pruned):
+            if sum(map(len, levels)) > MAX_STATES:
+                return levels, level
+            levels.append(level)
+        return levels, set()
+
+    def explore(self, **properties: Any) -> Exploration:
+        return explore(self.node_class, **self.options, **properties)
+
+    def facts(self, view: Any) -> Facts:
+        """Return what a predicate can observe, in a form that does not depend on the members' names."""
+        facts = [f"{node} {sorted(view.state(node).items())} {dict(view.storage(node))}" for node in view.nodes]
+        if self.reads_sent:
+            facts += [f"{sent.src} {sent.dst} {sent.body}" for sent in view.sent()]
+        if self.reads_history:
+            facts += [f"{index} {call.outcome} {call.reply}" for index, call in enumerate(view.history)]
+        return without_names(frozenset(facts), self.members)
+
+    def facts_in(self, *levels: set[State]) -> set[Facts]:
+        return {self.facts(self.view(state)) for level in levels for state in level}
+
+    def predicates(self) -> dict[str, Predicate]:
+        """Return symmetric predicates that read different parts of a state."""
+        predicates = {
+            "total": has_total(self.random.randint(1, 5)),
+            "crashed": lambda view: not all(map(view.is_up, view.nodes)),
+            "stored": lambda view: any(view.storage(node).get("value") == 1 for node in view.nodes),
+        }
+        if self.reads_sent:
+            predicates["chatty"] = lambda view: len(view.sent(Note)) >= 4
+        if self.reads_history:
+            predicates["timed out"] = lambda view: any(call.outcome == "info" for call in view.history)
+        return predicates
+
+    def distance(self, predicate: Predicate) -> int | None:
+        """Return the fewest steps after which a predicate is true, or None."""
+        depths = (depth for depth, level in enumerate(self.levels) if any(map(predicate, map(self.view, level))))
+        return next(depths, None)
+
+    def distance_to_exception(self) -> int | None:
+        for depth, level in enumerate(self.levels[:-1] if self.deeper else self.levels):
+            if any(
+                step.after is None for state in level if not self.is_pruned(state) for step in self.naive.steps(state)
+            ):
+                return depth + 1
+        return None
+
+    def follow(self, witness: Witness) -> list[State | None]:
+        """Follow a witness in the naive search, which fails if a step is impossible or exceeds a budget."""
+        prefix = max((start for start in self.initial if f"{witness.schedule} ".startswith(start)), key=len)
+        path: list[Any] = [self.initial[prefix]]
+        for token in witness.schedule.removeprefix(prefix).replace("loop:", "").split():
+            assert not self.is_pruned(path[-1])
+            path.append(dict(self.naive.steps(path[-1]))[token])
+        assert witness.steps == len(self.start) + len(path) - 1
+        if path[-1] is not None:
+            assert self.facts(witness.view) == self.facts(self.view(path[-1]))
+        return path
+
+
+def budgets_around(budget: str, random: Random) -> dict[str, int | None]:
+    """Return budgets in which this one matters, along with some others."""
+    budgets: dict[str, int | None] = {"timers": random.randint(1, 2)}
+    if budget == "restarts":
+        budgets["crashes"] = random.randint(1, 2)
+    if random.random() < 0.4:
+        budgets[random.choice(list(DEFAULT_BUDGETS))] = 1
+    amounts = (0, 1, 2) if DEFAULT_BUDGETS[budget] is None else (1, 1, 2, None)
+    return budgets | {budget: random.choice(amounts)}
+
+
+@cache
+def without_names(facts: frozenset[str], members: tuple[str, ...]) -> Facts:
+    """Return the smallest result of renaming the members. Their names differ only in the digit."""
+    text = re.sub(r"\bn(\d)", r"{n\1}", "\n".join(facts).replace("{", "(").replace("}", ")"))
+    same = {name: name for name in ("n1", "n2", "n3")}
+    renamings = (same | dict(zip(members, order, strict=True)) for order in permutations(members))
+    return min(tuple(sorted(text.format_map(names).split("\n"))) for names in renamings)
+
+
+def has_total(total: int) -> Predicate:
+    return lambda view: sum(view.state(node).get("value", 0) for node in view.nodes) == total
+
+
+def never(view: Any) -> bool:
+    return False
+
+
+def check_states_and_goals(case: Case) -> None:
+    observed = set()
+
+    def observe(view: Any) -> bool:
+        observed.add(case.facts(view))
+        return True
+
+    goals = case.predicates()
+    result = case.explore(invariants=observe, goals=goals)
+    if case.distance_to_exception() is not None:
+        check_violation(case, result, never)
+        return
+    assert result.violation is None
+    expected = case.facts_in(*case.levels)
+    assert observed == expected
+    if not case.deeper:
+        assert result.exhausted
+    elif not case.facts_in(case.deeper) <= expected:
+        assert not result.exhausted
+
+    distances = {name: case.distance(goal) for name, goal in goals.items()}
+    assert set(result.missed) == {name for name, distance in distances.items() if distance is None}
+    assert (result.verdict is Verdict.BROKEN) == bool(result.missed and result.exhausted)
+    for name, witness in result.reached.items():
+        assert len(case.follow(witness)) - 1 == distances[name]
+        assert goals[name](witness.view)
+
+
+def check_invariant(case: Case) -> None:
+    is_bad = case.random.choice(list(case.predicates().values()))
+    check_violation(case, case.explore(invariants=lambda view: not is_bad(view)), is_bad)
+
+
+def check_violation(case: Case, result: Exploration, is_bad: Predicate) -> None:
+    distances = {case.distance(is_bad), case.distance_to_exception()} - {None}
+    if not distances:
+        assert result.violation is None
+        assert result.verdict is not Verdict.BROKEN
+        return
+    assert result.verdict is Verdict.BROKEN
+    assert result.violation is not None
+    path = case.follow(result.violation)
+    assert len(path) - 1 == min(distances)
+    if path[-1] is None:
+        assert result.violation.why == result.violation.error
+    else:
+        assert is_bad(result.violation.view)
+
+
+@pytest.mark.parametrize("budget", DEFAULT_BUDGETS)
+@pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
+def test_states_goals_and_shortest_violations_match_a_naive_search(network, budget, count, monkeypatch):
+    monkeypatch.setattr(random_walk, "MAX_WALKS", 3)
+    for seed in range(count(2, 40)):
+        case = Case(network, budget, seed)
+        print(seed, case.options)
+        # These models are too small to need random walks, so some searches start them early.
+        monkeypatch.setattr(api, "STATES_BEFORE_WALKS", case.random.choice((5, 5_000)))
+        check_states_and_goals(case)
+        check_invariant(case)
+
+
+def check_liveness(case: Case) -> None:
+    is_done = case.random.choice((has_total(1), has_total(2), lambda view: not has_total(0)(view)))
+    result = case.explore(eventually=is_done)
+
+    def can_end(state: State) -> bool:
+        required = (token for token, _ in case.naive.steps(state) if re.search(r"[>!]|invoke", token))
+        return not is_done(case.view(state)) and not any(required)
+
+    levels = case.naive.levels(case.initial.values(), lambda state: is_done(case.view(state)))
+    distance = next((depth for depth, level in enumerate(levels) if any(map(can_end, level))), None)
+    if result.violation is None:
+        assert distance is None
+        return
+    path = case.follow(result.violation)
+    assert not any(is_done(case.view(state)) for state in path)
+    if distance is None:
+        loop = result.violation.schedule.split("loop:")[1].split()
+        assert path[-1] == path[-1 - len(loop)]
+    else:
+        assert len(path) - 1 == distance
+        assert can_end(path[-1])
+
+
+@pytest.mark.parametrize("network", ["multiset", "fifo"])
+def test_liveness_counterexamples_match_a_naive_search(network, count):
+    budgets = [budget for budget in DEFAULT_BUDGETS if budget != "timers"]
+    cases = (Case(network, budgets[seed // 2 % len(budgets)], seed, live=True) for seed in range(10_000))
+    finite = (case for case in cases if not case.deeper)  # A liveness check needs the whole state space.
+    for _ in range(count(4, 100)):
+        case = next(finite)
+        print(case.options)
+        check_liveness(case)
