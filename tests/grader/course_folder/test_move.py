@@ -90,7 +90,8 @@ def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
 @pytest.mark.parametrize(
     "release", sorted(ROOT.glob("tests/project/compatibility/format*")), ids=lambda path: path.name
 )
-def test_the_gradebook_of_an_earlier_release_survives(clone, release):
+def test_the_gradebook_of_an_earlier_release_survives(clone, release, monkeypatch):
+    monkeypatch.setitem(VERSIONS, "lab01", VERSIONS["lab01"] + 1)  # The newest sample may have the current checks.
     write(clone / "ds101/__init__.py", '__version__ = "0.1.0"\nraise ImportError("The clone must not be imported.")')
     (clone / "ds101/labs/checks_version.py").unlink()
     shutil.copy(release / "deadlines.csv", clone)
