@@ -50,6 +50,7 @@ Exploration(broken: the invariant "one leader" does not hold, after 2 steps; 6 s
 - shared_variables.py           the places outside a node in which its code can keep a value
 - substitutes.py                replacements for clocks and generators, which record and force readings
 - symmetry.py, permutation.py   symmetry reduction
+- symmetry_check.py             detection of handlers and predicates that lack the declared symmetry
 - schedule.py, trace_builder.py conversion of a path to a one-line schedule and to a trace
 """
 

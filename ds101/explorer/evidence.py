@@ -67,7 +67,7 @@ class Evidence:
     def why_insufficient(self) -> str:
         """Return the reason that the search tested nothing, or an empty string if it tested something."""
         if self.called and not self.completed:
-            return "the clients called, but no call completed. Make the node reply to the request"
+            return "the clients called, but no call completed. Reply to each request, or send it from a node instead"
         if self.unused_handlers and not self.used_handlers:
             return "no handler ran. Pass clients=, or send a message or set a timer in start"
         if self.missing_faults and not self.faults:

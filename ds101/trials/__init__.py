@@ -19,7 +19,6 @@
 - evaluation.py     the calling convention for checks
 - handler_errors.py errors in handlers, which break a trial
 - evidence.py       `Evidence`, which says what some trials exercised
-- one_way.py        requests that are not meant to get a reply
 - arguments.py      the checks for numbers, lists and functions
 - trial_validation.py  the checks for clients and fault events
 - system_validation.py the checks for a `System`

@@ -23,7 +23,6 @@ from ds101.trace import Trace
 from ds101.trials.arguments import check_count, check_number, invalid
 from ds101.trials.evaluation import Check, evaluate, trial_check
 from ds101.trials.evidence import Evidence, evidence_of
-from ds101.trials.one_way import count_one_way
 from ds101.trials.ordering import ordering_of, replayed_ordering
 from ds101.trials.reductions import ANY_SIZE, ShrinkRules, check_rules
 from ds101.trials.search import first_failure
@@ -82,7 +81,7 @@ class Counterexample:
         """What the run exercised, which shows how much it means if a replay passes."""
         is_inconclusive = self.answer.verdict is Verdict.INCONCLUSIVE
         evidence = evidence_of(self.trial, self.run)
-        return replace(evidence, one_way=count_one_way(self.run), inconclusive=int(is_inconclusive))
+        return replace(evidence, inconclusive=int(is_inconclusive))
 
     @classmethod
     def of(

@@ -35,7 +35,6 @@ class Evidence:
         trials: The number of trials that ran.
         operations: The number of calls that clients made, including those of the audit.
         completed: The number of those calls that received a reply.
-        one_way: The number of those calls whose handler does not use its sender, and therefore never replies.
         steps: The number of messages and timers that nodes handled. Without `@on` handlers, restarts count instead.
         faults: The number of faults of each kind that occurred in the runs. `FaultKindName` lists the kinds.
         declared_faults: The kinds of fault that the trials or their systems declared.
@@ -48,7 +47,6 @@ class Evidence:
     trials: int = 0
     operations: int = 0
     completed: int = 0
-    one_way: int = 0
     steps: int = 0
     faults: Mapping[str, int] = field(default_factory=dict, hash=False)
     declared_faults: tuple[str, ...] = ()
@@ -68,7 +66,6 @@ class Evidence:
             trials=self.trials + other.trials,
             operations=self.operations + other.operations,
             completed=self.completed + other.completed,
-            one_way=self.one_way + other.one_way,
             steps=self.steps + other.steps,
             faults=dict(sorted((Counter(self.faults) + Counter(other.faults)).items())),
             declared_faults=_distinct([*self.declared_faults, *other.declared_faults]),
@@ -94,7 +91,7 @@ class Evidence:
         """Return the reason that these trials tested nothing, or an empty string if they tested something."""
         if not self.trials:
             return "There were no trials. An iterator over trials can be used only once."
-        if self.operations > self.one_way and not self.completed:
+        if self.operations and not self.completed:
             return (
                 f"The clients made {counted(self.operations, 'call')}, but no call completed. "
                 "Make the nodes reply, or give the calls a longer timeout."
@@ -119,8 +116,7 @@ class Evidence:
     def _operations_text(self) -> str:
         if not self.operations:
             return f"no operations, {counted(self.steps, 'step')}"
-        text = f"{self.completed:,} of {counted(self.operations, 'operation')} completed"
-        return f"{text} ({self.one_way:,} one-way)" if self.one_way else text
+        return f"{self.completed:,} of {counted(self.operations, 'operation')} completed"
 
     def _faults_text(self) -> str:
         if not self.faults:

@@ -13,7 +13,6 @@ from ds101.trials.evaluation import Check, evaluate, trial_check
 from ds101.trials.evidence import Evidence, evidence_of
 from ds101.trials.generator import GeneratedTrials
 from ds101.trials.handler_errors import NoError
-from ds101.trials.one_way import ObservedRun, count_one_way, requests_had_effect
 from ds101.trials.trial import NO_DECLARATION, Nodes, Run, Trial
 from ds101.verdict import Verdict
 
@@ -116,15 +115,13 @@ class _Tally:
         self._undecided: CheckResult | None = None  # This trial may hide a violation.
         self._empty: CheckResult | None = None  # This trial was inconclusive, and none of its calls completed.
         self._unseen: CheckResult | None = None  # The situation that the check is about did not occur in this trial.
-        self._saw_one_way_effect = False
 
     def add(self, trial: Trial, run: Run) -> CheckResult:
         """Check a run, record its evidence, and return its result."""
         evidence = evidence_of(trial, run)
-        one_way = count_one_way(run)
-        answer = self._evaluate_one_way(run) if one_way and not evidence.completed else evaluate(self._check, run)
+        answer = evaluate(self._check, run)
         is_inconclusive = answer.verdict is Verdict.INCONCLUSIVE and not evidence.abandoned
-        self.evidence += replace(evidence, one_way=one_way, inconclusive=int(is_inconclusive))
+        self.evidence += replace(evidence, inconclusive=int(is_inconclusive))
         if evidence.abandoned:
             self._undecided = inconclusive(f"Trial {self.evidence.trials} did not finish. {run.error}")
         elif not is_inconclusive:
@@ -137,20 +134,12 @@ class _Tally:
             self._undecided = answer
         return answer
 
-    def _evaluate_one_way(self, run: Run) -> CheckResult:
-        observed = ObservedRun.of(run)
-        answer = evaluate(self._check, observed)
-        self._saw_one_way_effect |= observed.was_inspected and requests_had_effect(run)
-        return answer
-
     def conclusion(self) -> CheckResult:
         """Return the result of a search in which no trial failed."""
         evidence = self.evidence
         if self._undecided is not None:
             return self._with_counts(self._undecided)
-        # If the check did not look at their effects, one-way requests are just calls that never completed.
-        judged = evidence if self._saw_one_way_effect else replace(evidence, one_way=0)
-        if reason := judged.why_insufficient():
+        if reason := evidence.why_insufficient():
             errors = f" An exception ended {evidence.exceptions} of the trials." if evidence.exceptions else ""
             return inconclusive(f"{reason}{errors}")
         # A fault can keep all calls of a small trial from completing, which says nothing against the other trials.

@@ -105,6 +105,7 @@ def test_a_handler_may_use_hashes_that_are_the_same_in_every_process():
         @on(Go)
         def go(self, _, client):
             self.value = hash(Point(7)) + {Named("a"): 1}[Named("a")]
+            self.send(client, Reply("done"))
 
     assert explore(Hashes, clients=GO).verdict is Verdict.HOLDS
 
@@ -160,6 +161,7 @@ def test_a_handler_may_iterate_over_a_sorted_set():
         @on(Go)
         def go(self, _, client):
             self.value = sorted(self.known)[0]
+            self.send(client, Reply("done"))
 
     assert explore(PicksTheSmallest, clients=GO).verdict is Verdict.HOLDS
 

@@ -130,7 +130,7 @@ def test_the_evidence_of_generated_trials_agrees_with_their_runs():
         (Echo, always, list, "There were no trials"),
         (Mute, always, generated, "no call completed"),
         (Mute, lambda run: bool(run.states), generated, "no call completed"),
-        (Sink, always, generated, "no call completed"),
+        (Sink, counts_are_small, generated, "no call completed"),
         (Sink, lambda run: not run.sent(Done), generated, "no call completed"),
         (Waiter, counts_are_small, generated, "no call completed"),
         (Echo, always, lambda: [Trial(2)], "No handler ran"),
@@ -157,7 +157,6 @@ def test_trials_that_tested_nothing_are_inconclusive_and_say_why(nodes, check, t
     ("nodes", "check", "trials", "evidence"),
     [
         (Ticker, always, lambda: [Trial(1)], "no operations, 2 steps; no faults injected"),
-        (Sink, counts_are_small, lambda: [with_events()], "0 of 3 operations completed (3 one-way)"),
         (Replica, always, lambda: generated(faults=[LOSS]), "link faults injected; no trial"),
         (Echo, always, lambda: generated(nodes=1, faults=[CRASH, PARTITION]), "injected, but no partition"),
         (Echo, always, lambda: generated(faults=[CRASH, LOSS]), "no link fault affected a message"),
