@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+import warnings
+from collections.abc import Mapping
 from functools import cache
+from typing import NoReturn
 
 import msgspec
 
-from ds101.canonical.form import renamed
+from ds101.canonical.form import CanonicalValue, renamed
 from ds101.explorer.clients import ClientLocal, ClientOperation
 from ds101.explorer.components import WIDTH
+from ds101.explorer.determinism import RestartSearch
 from ds101.explorer.message_table import Envelope, bits_of
 from ds101.explorer.space import Space, State
 from ds101.explorer.timer_order import PendingTimer
 from ds101.explorer.transitions import Event, Local
 from ds101.model.messages import body_of, decode_body
 from ds101.world.effects import TimerKey, encode_json
+
+
+def restart_without_symmetry(problem: str) -> NoReturn:
+    """Warn that the reduction would be unsound, and start the search again without it."""
+    warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
+    raise RestartSearch("names")  # type: ignore[arg-type]
 
 
 class Permutation:
@@ -69,15 +79,21 @@ class Permutation:
 
     def _node(self, before: Local) -> Local:
         tag, *parts = before.attributes
-        values = (renamed(value, self.names) for value in parts[1::2])
+        values = map(self._value, parts[1::2])
         attributes = (tag, *(part for pair in zip(parts[::2], values, strict=True) for part in pair))
-        storage = ((self._name(key), renamed(tree, self.names)) for key, tree in before.storage)
+        storage = ((self._name(key), self._value(tree)) for key, tree in before.storage)
         timers = (
             PendingTimer(self.timer(timer.name), timer.high, tuple(sorted(map(self.timer, timer.blocked_by))))
             for timer in before.timers
         )
         stored = tuple(sorted(storage, key=lambda item: item[0]))
         return Local(before.condition, attributes, stored, tuple(sorted(timers)))
+
+    def _value(self, value: CanonicalValue) -> CanonicalValue:
+        # Renaming sorts every dict, which must not lose an order that is part of the state.
+        if self.space.codec.keeps_order and renamed(value, {}) != value:
+            restart_without_symmetry("The order of a dict in a node matters, and symmetry= cannot preserve it.")
+        return renamed(value, self.names)
 
     def _name(self, name: str) -> str:
         return self.names.get(name, name)
@@ -86,9 +102,14 @@ class Permutation:
         return None if reply is None else (reply[0], self._body(*reply))
 
     def _body(self, type_name: str, body: bytes) -> bytes:
+        if self._renamed_body(type_name, body, {}) != body:
+            restart_without_symmetry(f"{type_name} holds an unsorted dict, whose order symmetry= cannot preserve.")
+        return self._renamed_body(type_name, body, self.names)
+
+    def _renamed_body(self, type_name: str, body: bytes, names: Mapping[str, str]) -> bytes:
         codec, kind = self.space.codec, self.space.types[type_name]
         message = decode_body(kind, msgspec.json.decode(body))
-        permuted = codec.decode(renamed(codec.encode(message), self.names))
+        permuted = codec.decode(renamed(codec.encode(message), names))
         # The canonical form sorts the fields by name. Decoding restores the order that a handler's message has.
         return encode_json(body_of(decode_body(kind, body_of(permuted))))
 

@@ -6,14 +6,12 @@ of the orbit, but only once for each distinct part of a state that is involved.
 
 from __future__ import annotations
 
-import warnings
 from collections.abc import Iterator, Sequence
-from typing import Any, NoReturn
+from typing import Any
 
 from ds101.errors import Mistake
 from ds101.explorer.components import ClientComponent
-from ds101.explorer.determinism import RestartSearch
-from ds101.explorer.permutation import Permutation
+from ds101.explorer.permutation import Permutation, restart_without_symmetry
 from ds101.explorer.predicates import DecisionNode, MemoizedPredicate
 from ds101.explorer.space import State
 from ds101.explorer.symmetry import Symmetry, closure
@@ -50,19 +48,18 @@ class HandlerCheck:
         position, local, event = run
         table, other = self.space.tables[position], self.space.tables[swap.places[position]]
         renamed_local, renamed_event = swap.local(position, local), swap.event(event)
-        expected = [
-            outcome._replace(after=swap.local(position, outcome.after), sends=tuple(map(swap.envelope, outcome.sends)))
-            for outcome in table.outcomes_of(local, event)
-        ]
+        expected = _renamed(table.outcomes_of(local, event), position, swap)
         actual = other.outcomes_of(renamed_local, renamed_event)
         if sorted(map(self._fingerprint, expected)) != sorted(map(self._fingerprint, actual)):
+            _renamed(actual, other.position, swap)  # This restarts the search if the order of a dict is the cause.
             problem = (
                 f"{table.node_class.__name__}.{table.handler(event)} {_treats_differently(swap)} It may compare node "
                 "names, or it may crash between two sends, whose order then matters."
             )
             if position in self.symmetry.group:
                 raise Mistake(f"{problem} Leave these nodes out of symmetry=.")
-            _restart_without_symmetry(problem)
+            # The cause is often harmless, such as a coordinator that sorts the members' names.
+            restart_without_symmetry(problem)
         return other.position, renamed_local, renamed_event
 
     def _fingerprint(self, outcome: LocalTransition) -> tuple[Any, ...]:
@@ -90,7 +87,7 @@ class ClientCheck:
             for swap in self.symmetry.swaps:
                 expected = None if request is None else swap.envelope(request)
                 if self._request(swap.part(part)) != expected:
-                    _restart_without_symmetry(f"The client {self.client.name} {_treats_differently(swap)}")
+                    restart_without_symmetry(f"The client {self.client.name} {_treats_differently(swap)}")
 
     def _request(self, part: State) -> int | None:
         """Return the id of the pending or next request, or None if the client has finished."""
@@ -162,15 +159,13 @@ class PredicateCheck:
             yield space.sent_mask(target)
 
 
+def _renamed(outcomes: Sequence[LocalTransition], position: int, swap: Permutation) -> list[LocalTransition]:
+    return [
+        outcome._replace(after=swap.local(position, outcome.after), sends=tuple(map(swap.envelope, outcome.sends)))
+        for outcome in outcomes
+    ]
+
+
 def _treats_differently(swap: Permutation) -> str:
     first, second = sorted(swap.names)
     return f"treats {first} and {second} differently, so they are not interchangeable."
-
-
-def _restart_without_symmetry(problem: str) -> NoReturn:
-    """Give up the reduction because a participant other than a member distinguishes the members.
-
-    This is not a `Mistake`, because the cause is often harmless, such as a coordinator that sorts the members' names.
-    """
-    warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
-    raise RestartSearch("names")  # type: ignore[arg-type]

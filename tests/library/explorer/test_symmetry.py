@@ -124,3 +124,35 @@ def test_another_node_may_begin_by_singling_out_a_member():
 
     plain, reduced = (explore(with_hub(Opener), timers=1, symmetry=group) for group in ((), WORKERS))
     assert reduced.states < plain.states
+
+
+class Scores(Message):
+    points: dict[str, int]
+
+
+class SendsDict(Greeter):
+    @on(Tick)
+    def tick(self, _):
+        self.broadcast(Scores({"b": 1, "a": 2}))
+
+    @on(Scores)
+    def scores(self, scores, _):
+        self.friend = next(iter(scores.points))
+
+
+class KeepsFirstSender(Greeter):
+    def start(self):
+        super().start()
+        self.senders = {}
+
+    @on(Hello)
+    def hello(self, _, sender):
+        self.senders[sender] = True
+        self.friend = next(iter(self.senders))
+
+
+@pytest.mark.parametrize("node_class", [SendsDict, KeepsFirstSender])
+def test_a_dict_whose_order_matters_turns_the_reduction_off(node_class):
+    with pytest.warns(UserWarning, match="dict.* cannot preserve"):
+        result = explore(node_class, 3, timers=2, symmetry=True)
+    assert result.states == explore(node_class, 3, timers=2).states
