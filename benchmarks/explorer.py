@@ -3,6 +3,9 @@
 The workload is single-decree Paxos with three nodes, two of which propose, on a network that loses, duplicates and
 reorders messages. Agreement is checked in every state. It is compared with the search in `benchmarks.baseline`, which
 runs no handlers and checks no invariant. Each measurement runs in a fresh process, so that its peak memory can be read.
+
+Symmetry reduction is measured on Paxos with three interchangeable acceptors and three separate proposers, against the
+same search without `symmetry=`.
 """
 
 from __future__ import annotations
@@ -12,15 +15,16 @@ import re
 import resource
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from statistics import median
 from time import process_time
 
 import psutil
 
-from benchmarks import baseline
-from benchmarks.comparison import Comparison, show
+from benchmarks import baseline, paxos_roles
+from benchmarks.comparison import Comparison, measure_alternately, show
 from ds101 import explore
 from tests.support.gallery import paxos
 
@@ -56,8 +60,23 @@ def peak_memory() -> int:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1024)
 
 
+def milliseconds_to_search(symmetry: Sequence[str]) -> float:
+    """Return the CPU time of an exhaustive search of Paxos with separate roles."""
+    begin = process_time()
+    result = explore(paxos_roles.NODES, invariants=paxos_roles.at_most_one_value_is_chosen, symmetry=symmetry)
+    assert result.exhausted
+    return 1000 * (process_time() - begin)
+
+
+def compare_symmetry() -> Comparison:
+    """Compare the time of one search with and without symmetry reduction."""
+    searches = (partial(milliseconds_to_search, symmetry) for symmetry in (paxos_roles.ACCEPTORS, ()))
+    reduced, plain = measure_alternately(*searches, repeats=3)
+    return Comparison("model checker with symmetry, vs. without", "ms", reduced, plain, at_most=0.67)
+
+
 def compare() -> list[Comparison]:
-    """Measure both searches alternately, and compare their medians."""
+    """Measure both searches alternately and compare their medians, and then measure symmetry reduction."""
     results: dict[str, list[list[float]]] = {name: [] for name in SEARCHES}
     for _ in range(REPEATS):
         for name in SEARCHES:
@@ -67,6 +86,7 @@ def compare() -> list[Comparison]:
     return [
         Comparison("model checker speed, vs. baseline", "states/s", rate, peer_rate, at_least=0.2),
         Comparison("model checker memory, vs. baseline", "bytes/state", size, peer_size, at_most=3.5),
+        compare_symmetry(),
     ]
 
 
