@@ -24,6 +24,7 @@ Exploration(broken: the invariant "one leader" does not hold, after 2 steps; 6 s
 'n1!ElectionTimeout n2!ElectionTimeout'
 
 - api.py                        the entry points, `explore` and `replay`
+- driver.py                     the phases of a search, and its verdict
 - search_config.py              the nodes, clients and network that a search shares with its replays
 - result.py                     the results of a search
 - evidence.py, activity.py      what a search exercised, and the record from which that is derived

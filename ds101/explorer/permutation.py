@@ -24,7 +24,7 @@ from ds101.world.effects import TimerKey, encode_json
 def restart_without_symmetry(problem: str) -> NoReturn:
     """Warn that the reduction would be unsound, and start the search again without it."""
     warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
-    raise RestartSearch("names")  # type: ignore[arg-type]
+    raise RestartSearch("names")
 
 
 class Permutation:

@@ -53,11 +53,11 @@ class MemoizedPredicate:
         self.hint = str(getattr(function, "hint", ""))
         self.was_inconclusive = False
         self.was_exercised = False  # This stays false if a check had nothing to verify in any state.
-        self._root: DecisionNode | DecisionLeaf | None = None
+        self.root: DecisionNode | DecisionLeaf | None = None
 
     def answer(self, state: State, fields: Fields) -> DecisionLeaf:
         """Return the result for a state, given the state's unpacked `fields`."""
-        node = self._root
+        node = self.root
         while type(node) is DecisionNode:
             node = node.paths.get(node.read(state, fields))
         return node if node is not None else self._evaluate(state)  # type: ignore[return-value]  # It is a leaf by now.
@@ -107,11 +107,11 @@ class MemoizedPredicate:
     def _memoize(self, accesses: Iterable[tuple[Access, Key]], answer: DecisionLeaf) -> None:
         path = list(dict(accesses).items())
         if not path:
-            self._root = answer
+            self.root = answer
             return
-        if self._root is None:
-            self._root = self._node_for(path[0][0])
-        node = self._root
+        if self.root is None:
+            self.root = self._node_for(path[0][0])
+        node = self.root
         for index, (access, key) in enumerate(path):
             if not isinstance(node, DecisionNode) or node.access != access:
                 raise Mistake(

@@ -136,7 +136,7 @@ class PredicateCheck:
         """Return the predicate's result in a state, and record what it reads there."""
         fields = self.space.unpack(state)
         holds = self.predicate.answer(state, fields).holds
-        node = self.predicate._root
+        node = self.predicate.root
         while isinstance(node, DecisionNode):
             self._accesses.add(node.access)
             node = node.paths[node.read(state, fields)]

@@ -98,7 +98,8 @@ class FaultTimeline:
     def runs(self, node: str, begin: Seconds, end: Seconds) -> bool:
         """Return whether a node was running throughout the interval."""
         # A misspelled name would always be running. A lab's property must not fail for that, because it is graded.
-        if node not in self.nodes and not unused_names_allowed():
+        # A trace that was assembled by hand may not list its nodes.
+        if node not in self.nodes and self._known.nodes and not unused_names_allowed():
             self._known.check(PARTICIPANT, node)
         return not self._any_overlaps(self._down.get(node, ()), begin, end)
 

@@ -14,7 +14,7 @@ from generated_protocols import Ask, Note, protocol
 from naive_search import DEFAULT_BUDGETS, UNLIMITED, Naive, NaiveView, State, with_budgets
 
 from ds101 import Call, Verdict, explore
-from ds101.explorer import Exploration, Witness, api, random_walk
+from ds101.explorer import Exploration, Witness, driver, random_walk
 
 MAX_STATES = 200  # If the naive search finds more, both searches stop at the depth that it has reached.
 FAULT = re.compile(r"crash|@|restart|timeout|cut:|lose:|twice:")
@@ -215,7 +215,7 @@ def test_states_goals_and_shortest_violations_match_a_naive_search(network, budg
         case = Case(network, budget, seed)
         print(seed, case.options)
         # These models are too small to need random walks, so some searches start them early.
-        monkeypatch.setattr(api, "STATES_BEFORE_WALKS", case.random.choice((5, 5_000)))
+        monkeypatch.setattr(driver, "STATES_BEFORE_WALKS", case.random.choice((5, 5_000)))
         check_states_and_goals(case)
         check_invariant(case)
 

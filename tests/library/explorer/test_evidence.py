@@ -205,6 +205,19 @@ def test_the_steps_before_the_start_count_but_their_alternatives_do_not():
     assert "no call completed" in abandoned.why
 
 
+def test_a_start_without_steps_selects_one_initial_state():
+    class Coin(Node):
+        def start(self):
+            self.side = self.random.choice(["heads", "tails"])
+
+    def shows_heads(view):
+        return view.state("n1")["side"] == "heads"
+
+    heads = explore(Coin, goals=shows_heads).reached["shows_heads"]
+    assert heads.schedule == ""
+    assert explore(Coin, invariants=shows_heads, start=heads)
+
+
 @pytest.mark.parametrize(("target", "states"), [(17, 1_000_000), (7, 250)])
 def test_a_goal_that_is_reached_just_at_a_limit_holds(target, states):
     result = explore(Counter, 4, states=states, goals=lambda view: view.state("n1")["count"] >= target)

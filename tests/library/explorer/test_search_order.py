@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ds101 import Node, Timer, explore, on
-from ds101.explorer import api
+from ds101.explorer import driver
 
 
 class Tick(Timer):
@@ -46,7 +46,7 @@ def test_a_pruned_state_at_the_depth_limit_leaves_nothing_to_search():
 
 
 def test_a_random_walk_is_not_shrunk_into_a_pruned_state(monkeypatch):
-    monkeypatch.setattr(api, "STATES_BEFORE_WALKS", 1)
+    monkeypatch.setattr(driver, "STATES_BEFORE_WALKS", 1)
     result = explore(
         Counter, 2, invariants=lambda view: counts(view)[0] < 3, prunes=lambda view: counts(view) == [1, 0]
     )
@@ -54,5 +54,5 @@ def test_a_random_walk_is_not_shrunk_into_a_pruned_state(monkeypatch):
 
 
 def test_pruned_states_count_once_when_the_search_resumes(monkeypatch):
-    monkeypatch.setattr(api, "STATES_BEFORE_WALKS", 4)
+    monkeypatch.setattr(driver, "STATES_BEFORE_WALKS", 4)
     assert explore(Counter, 2, prunes=lambda view: sum(counts(view)) == 2).pruned == 3

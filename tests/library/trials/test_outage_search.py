@@ -38,7 +38,8 @@ class Patient(Node):
         self.attempts, self.outcome = 0, ""
 
     @on(Order)
-    def order(self, _, client):
+    def order(self, order, client):
+        self.send(client, order)
         if not self.attempts:
             self.retry(Retry())
 

@@ -1,0 +1,232 @@
+"""One attempt at a search: breadth-first search, random walks and the liveness check, combined into a verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import fields
+from typing import Any
+
+from ds101.draw.text_format import counted
+from ds101.explorer.budgets import Budgets
+from ds101.explorer.evidence import Evidence, evidence_of
+from ds101.explorer.limits import Limits, state_limit_reason
+from ds101.explorer.liveness import Lasso, Liveness
+from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
+from ds101.explorer.random_walk import Walk, run_random_walks
+from ds101.explorer.result import Exploration, Violation, Witness
+from ds101.explorer.schedule import LOOP, PathStep, format_schedule
+from ds101.explorer.search import Failure, Predicates, Search
+from ds101.explorer.search_config import SearchConfig
+from ds101.explorer.space import State, StateFeatures
+from ds101.explorer.symmetry import Symmetry, group_of
+from ds101.explorer.symmetry_check import HandlerCheck
+from ds101.explorer.view import StateReader
+from ds101.verdict import Verdict
+
+STATES_BEFORE_WALKS = 5_000  # Most small models have fewer states than this, and need no random walks.
+
+
+class SearchDriver:
+    """One attempt at a search. `explore` starts another if the states turn out to need more features."""
+
+    def __init__(
+        self,
+        config: SearchConfig,
+        budgets: Budgets,
+        features: StateFeatures,
+        schedule: str | None,
+        limits: Limits,
+        properties: Mapping[str, Mapping[str, PredicateFunction]],
+        symmetry: Any,
+    ) -> None:
+        self.config, self.limits, self.schedule = config, limits, schedule
+        self.space = config.space(budgets, features, schedule or "")
+        reader = self.reader = StateReader(self.space)
+        memoized = {
+            kind: [MemoizedPredicate(name, function, reader) for name, function in functions.items()]
+            for kind, functions in properties.items()
+        }
+        self.predicates = Predicates(memoized["invariants"], memoized["goals"], memoized["prunes"])
+        self.eventually = memoized["eventually"]
+        self.symmetry = self._symmetry(symmetry) if symmetry else None
+        self.initial_states = self._initial_states()
+        self.search = Search(self.space, self.predicates, list(self.initial_states), self.symmetry)
+
+    def _symmetry(self, members: Any) -> Symmetry | None:
+        group = group_of(members, self.space.nodes, self.config.classes)
+        for client in self.space.clients:
+            client.symmetric_nodes |= {self.space.nodes[position] for position in group}
+        if self.space.features.names:
+            return None
+        symmetry = Symmetry(self.space, group)
+        HandlerCheck(symmetry).install()
+        return symmetry
+
+    def _initial_states(self) -> dict[State, str]:
+        """Return the initial states, each with the schedule that leads to it."""
+        if self.schedule is not None:
+            state, schedule = self.config.start_state(self.space, self.schedule)
+            return {state: schedule}
+        runs = self.space.initial_runs()
+        return {run[-1][2] if run else self.space.blank(): format_schedule(self.space, run) for run in runs}
+
+    def run(self) -> Exploration:
+        """Search briefly, try random walks, and then resume the search, no deeper than any violation on a walk."""
+        search, limits = self.search, self.limits
+        search.resume(limits, min(limits.states, STATES_BEFORE_WALKS), limits.depth)
+        walk = None
+        if not search.is_done and len(search.seen) < limits.states:
+            walk = run_random_walks(self.space, self.predicates, list(self.initial_states), limits, limits.depth)
+            search.resume(limits, limits.states, limits.depth if walk is None else _steps_of(walk))
+        elif search.stopped == state_limit_reason(STATES_BEFORE_WALKS):
+            search.stopped = state_limit_reason(limits.states)  # The first phase went past both limits at once.
+        if search.has_found_all:
+            search.stopped = ""  # A witness for each goal is all that was asked for, so no limit matters.
+        if search.broken is None and walk is not None:
+            broken, initial, path = walk
+            return self._result(self._violation(broken, initial, path, shortest=False))
+        return self._result(self._safety_violation() or self._liveness_violation())
+
+    def _safety_violation(self) -> Violation | None:
+        broken = self.search.broken
+        if broken is None:
+            return None
+        path = self.search.path_to(broken.state)
+        return self._violation(broken, path[0], path[1:], shortest=True)
+
+    def _liveness_violation(self) -> Violation | None:
+        """Return a fair run in which one of the `eventually` predicates never becomes true, if there is one."""
+        for predicate in self.eventually:
+            liveness = Liveness(self.space, predicate, self.initial_states)
+            lasso = liveness.run(self.limits)
+            self.search.stopped = self.search.stopped or liveness.stopped
+            if lasso is not None:
+                return self._lasso_violation(predicate, lasso)
+        return None
+
+    def _lasso_violation(self, predicate: MemoizedPredicate, lasso: Lasso) -> Violation:
+        initial, path, loop = lasso
+        marked = [*path, (loop[0][0], LOOP, loop[0][0]), *loop] if loop else path
+        schedule = f"{self.initial_states[initial]} {format_schedule(self.space, marked)}".strip()
+        witness = self.config.build_witness(predicate.name, predicate.sentence, schedule)
+        ending = f"The last {counted(len(loop), 'step')} can repeat forever" if loop else "The run ends"
+        return Violation(
+            **{field.name: getattr(witness, field.name) for field in fields(Witness)},
+            why=f"{ending}, and this property never becomes true: {predicate.title}",
+            kind="eventually",
+            shortest=not loop,
+            hint=predicate.hint,
+        )
+
+    def _violation(self, broken: Failure, initial: State, path: Sequence[State], shortest: bool) -> Violation:
+        schedule = self._schedule(initial, path, broken)
+        predicate = broken.predicate
+        name, statement = (predicate.name, predicate.sentence) if predicate else ("no node fails", "No node fails.")
+        witness = self.config.build_witness(name, statement, schedule)
+        kind, why = self._describe(broken)
+        return Violation(
+            witness.name,
+            witness.sentence,
+            witness.steps,
+            witness.schedule,
+            witness.trace,
+            witness.view,
+            witness.again,
+            why,
+            kind,
+            shortest,
+            predicate.hint if predicate else "",
+            replay_line=witness.replay_line,
+            rerun=witness.rerun,
+            error=witness.error,
+        )
+
+    def _describe(self, broken: Failure) -> tuple[Any, str]:
+        if broken.predicate is not None:
+            return "invariant", broken.why or f'the invariant "{broken.predicate.title}" does not hold'
+        assert broken.step is not None
+        kind = "died" if broken.why.startswith("crashed with ") else "unhandled"
+        return kind, f"{self.space.names[broken.step.position]} {broken.why}"
+
+    def _schedule(self, initial: State, path: Sequence[State], broken: Failure | None = None) -> str:
+        """Return the schedule that passes through these states."""
+        run: list[PathStep] = []
+        state, prefix = initial, self.initial_states[initial]
+        for target in path:
+            moves = self.space.moves(state, self.space.unpack(state))
+            run.append((state, next(step for step, after in moves if after == target and not step.error), target))
+            state = target
+        if broken is not None and broken.step is not None:
+            run.append((state, broken.step, state))
+        return " ".join(filter(None, (prefix, format_schedule(self.space, run))))
+
+    def _reached(self) -> dict[str, Witness]:
+        witnesses = {}
+        for goal in self.predicates.goals:
+            if goal.name in self.search.reached:
+                path = self.search.path_to(self.search.reached[goal.name])
+                witnesses[goal.name] = self.config.build_witness(
+                    goal.name, goal.sentence, self._schedule(path[0], path[1:])
+                )
+        return witnesses
+
+    def _result(self, violation: Violation | None) -> Exploration:
+        search = self.search
+        missed = tuple(goal.name for goal in self.predicates.goals if goal.name not in search.reached)
+        reason = "" if violation else self._inconclusive_reason()
+        exhausted = not (search.level or reason)
+        if violation is None and exhausted:
+            self.reader.audit.finish()
+        evidence = evidence_of(self.space, self.reader.audit.queried_types)
+        if violation is not None or (missed and not reason):
+            verdict = Verdict.BROKEN
+        else:
+            reason = reason or self._why_nothing_was_tested(evidence)
+            verdict = Verdict.INCONCLUSIVE if reason else Verdict.HOLDS
+        return Exploration(
+            verdict,
+            exhausted=exhausted,
+            states=len(search.seen),
+            depth=search.depth,
+            transitions=search.transitions,
+            pruned=search.pruned,
+            handler_runs=self.space.determinism.runs,
+            seconds=self.limits.elapsed,
+            why=reason,
+            violation=violation,
+            reached=self._reached(),
+            missed=missed,
+            evidence=evidence,
+        )
+
+    def _inconclusive_reason(self) -> str:
+        """Return the reason that the search is inconclusive, or an empty string if it is not."""
+        for table in self.space.tables:
+            for reason in table.unsupported[:1]:
+                return reason
+        if self.search.undecided:
+            return f"an invariant was inconclusive in {counted(self.search.undecided, 'state')}"
+        for goal in self.predicates.goals:
+            if goal.was_inconclusive and goal.name not in self.search.reached:
+                return f'the goal "{goal.title}" was inconclusive in some states'
+        return self.search.stopped
+
+    def _why_nothing_was_tested(self, evidence: Evidence) -> str:
+        """Return the reason that the absence of a counterexample proves nothing, or an empty string."""
+        if self.search.has_found_all and not self.eventually:
+            return ""  # The witnesses of the goals are the evidence.
+        if self.search.pruned >= len(self.search.seen):
+            return "every state was pruned, so the search took no step"
+        if self.space.features.history and not evidence.called:
+            return "a property reads view.history, but no client made a call. Pass clients="
+        if reason := evidence.why_insufficient():
+            return reason
+        for invariant in self.predicates.invariants:
+            if not invariant.was_exercised:
+                return f'the invariant "{invariant.title}" had nothing to check in any state'
+        return ""
+
+
+def _steps_of(walk: Walk) -> int:
+    broken, _, path = walk
+    return len(path) + (broken.step is not None)
