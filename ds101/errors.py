@@ -9,9 +9,54 @@ True
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from enum import StrEnum, auto
+from typing import ClassVar
+
+
+class CrashKind(StrEnum):
+    """What went wrong in a node. Verdicts depend on this, and never on the name or the text of an exception."""
+
+    EXCEPTION = auto()  # Any exception that no other kind covers.
+    SLIP = auto()  # An exception that its line explains, such as a misspelled name or a missing argument.
+    RESOURCE = auto()  # An `OSError` or a `MemoryError`, which a full disk or a lack of memory can cause.
+    MISTAKE = auto()
+    NOT_YET = auto()
+    STUCK = auto()
+    NO_HANDLER = auto()
+    ILL_TYPED = auto()
+    PROTOCOL_VIOLATION = auto()
+    LAB_BUG = auto()
+    SANDBOX_LOST = auto()
+
+
+@dataclass(frozen=True)
+class Crash:
+    """The facts about a node's failure, in a form that can cross the boundary of a process or a sandbox.
+
+    Attributes:
+        node: The name of the node.
+        exception: The name of the exception's class. It is empty if the node could not handle a message at all.
+        message: The text of the exception.
+        location: The file, line and function of the innermost user code that was running, if there was any.
+        kind: What went wrong.
+        remedy: A sentence that suggests a fix, if one is known.
+        message_type: The type of the message that the node could not handle, if that is what went wrong.
+    """
+
+    node: str
+    exception: str
+    message: str
+    location: tuple[str, int, str] | None = None
+    kind: CrashKind = CrashKind.EXCEPTION
+    remedy: str = ""
+    message_type: str = ""
+
 
 class Ds101Error(Exception):
     """The base class of all ds101 exceptions."""
+
+    crash_kind: ClassVar[CrashKind] = CrashKind.EXCEPTION  # What it means when a handler raises this exception.
 
     def _render_traceback_(self) -> list[str]:
         """Return the lines that IPython shows instead of the traceback."""
@@ -20,6 +65,8 @@ class Ds101Error(Exception):
 
 class Mistake(Ds101Error, TypeError):
     """A node, message or scenario uses ds101 incorrectly. This is reported as early as possible."""
+
+    crash_kind = CrashKind.MISTAKE
 
 
 class Unreachable(Ds101Error, ConnectionError):
@@ -31,7 +78,15 @@ class Timeout(Ds101Error, TimeoutError):
 
 
 class NodeError(Ds101Error, RuntimeError):
-    """A handler raised an exception, which crashed its node."""
+    """A handler raised an exception, which crashed its node.
+
+    Attributes:
+        crash: The facts that the message describes, or None if no single node failed, as in a message storm.
+    """
+
+    def __init__(self, *args: object, crash: Crash | None = None) -> None:
+        super().__init__(*args)
+        self.crash = crash
 
 
 class MessageStorm(NodeError):
@@ -64,6 +119,8 @@ class NotebookError(Ds101Error, RuntimeError):
 
 class NotYet(Ds101Error, NotImplementedError):
     """A lab task has not been implemented yet. The message names the function that raised this error."""
+
+    crash_kind = CrashKind.NOT_YET
 
     def __str__(self) -> str:
         traceback, name = self.__traceback__, "this task"

@@ -80,6 +80,7 @@ class CheckResult:
         origin: For a lab's property that failed in the simulation or the model checker, the key of the stage and the
             encoded run before shrinking. The run is empty if the model checker could not start.
         rule: The rule that was broken, if the property has several.
+        brief: True if the headline explains a plain mistake in full, so that a lab's report shows nothing else.
     """
 
     verdict: Verdict
@@ -98,6 +99,7 @@ class CheckResult:
     denial: str = field(default="", repr=False, compare=False)
     origin: tuple[str, str] | None = field(default=None, repr=False, compare=False)
     rule: Requirement | None = field(default=None, repr=False, compare=False)
+    brief: bool = field(default=False, repr=False)
 
     @property
     def first_line(self) -> str:

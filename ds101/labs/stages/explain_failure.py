@@ -13,12 +13,13 @@ from ds101.draw import picture_of, steps_of
 from ds101.errors import MessageStorm
 from ds101.explorer.result import Witness
 from ds101.labs.specification import Parts, Property
+from ds101.labs.stages.crash_results import explain_crash
 from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.labs.stages.simulation import MAX_BYTES, MAX_EVENTS
 from ds101.labs.stages.stage_result import Failure
-from ds101.labs.stages.trial_runner import check_run, explain_crash
+from ds101.labs.stages.trial_runner import check_run
 from ds101.simulation import Simulation
 from ds101.trace import Trace, base_name
 from ds101.trials import Counterexample, Run, ShrinkRules, Trial

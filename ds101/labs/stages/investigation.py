@@ -14,9 +14,9 @@ from ds101.errors import Ds101Error, Mistake
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.comparison_runs import other_runs, similar_runs
+from ds101.labs.stages.crash_results import BOUNDED_TRAFFIC, HANDLER_RETURNS, NO_FLOOD
 from ds101.labs.stages.pinned_steps import steps_with_leads, steps_with_notes
 from ds101.labs.stages.replay import Replay, parse_replay
-from ds101.labs.stages.trial_runner import BOUNDED_TRAFFIC, HANDLER_RETURNS, NO_FLOOD
 from ds101.trace import Trace
 from ds101.trials.fault_timeline import Span
 from ds101.verdict import Verdict

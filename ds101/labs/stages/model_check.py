@@ -17,10 +17,10 @@ from ds101.history import Call
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.base import BaseStage
+from ds101.labs.stages.crash_results import explain_crash
 from ds101.labs.stages.extra_messages import GivenTypesView, extended_types
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.stage_result import Failure, StageResult
-from ds101.labs.stages.trial_runner import explain_crash
 from ds101.model.type_discovery import discover_types
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict

@@ -16,10 +16,11 @@ from ds101.labs.replay_outcome import not_applicable
 from ds101.labs.replay_text import INVALID_LINE
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
+from ds101.labs.stages.crash_results import explain_crash
 from ds101.labs.stages.explain_failure import explain_run, simulate_again
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.model_check import view_adapter
-from ds101.labs.stages.trial_runner import check_run, explain_crash, run_trial
+from ds101.labs.stages.trial_runner import check_run, run_trial
 from ds101.trace import Trace
 from ds101.trials import Counterexample
 from ds101.trials.trial import Trial, trial_from

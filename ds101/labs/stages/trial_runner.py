@@ -8,17 +8,18 @@ from dataclasses import replace
 from random import Random
 from typing import Protocol
 
-from ds101.checks.result import CheckResult, Requirement, broken, checking_one_of_many, to_do
+from ds101.checks.result import CheckResult, checking_one_of_many
 from ds101.draw.text_format import counted
-from ds101.errors import MessageStorm, Mistake, NodeError, TooMuchSentError
+from ds101.errors import MessageStorm, Mistake, NodeError
 from ds101.gc_pause import gc_paused
 from ds101.labs.borrowed_code import BUILT_IN_LABS
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.client_replies import wrong_reply
+from ds101.labs.stages.crash_results import ALLOWED_REPLIES, breaking, explain_crash
 from ds101.labs.stages.discard_output import discard_output
 from ds101.labs.stages.extra_messages import with_given_types
-from ds101.labs.stages.harness_nodes import ProtocolViolationError, nodes_for
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.model.code_transfer import KnownReferences, assuming_unchanged_code
 from ds101.trials import Evidence, Run, Trial
@@ -27,32 +28,9 @@ from ds101.trials.evidence import evidence_of
 from ds101.trials.generator import GeneratedTrials
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
-from ds101.world.watchdog import HandlerStuck
 
-FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
-VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
-LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
-FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
-MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
 AUTHOR_WARNING = (
     'For the lab\'s author: the stage "{stage}" may test less than intended. This costs no points. {problem}'
-)
-
-# Every lab has these rules. A run that breaks one of them breaks all the properties of its stage.
-NO_EXCEPTION = Requirement("Your code does not raise an exception.", FIX_CRASH_FIRST)
-FOLLOWS_API = Requirement("A solution follows the lab's API and the rules for nodes.", "Fix this error first.")
-ALLOWED_MESSAGES = Requirement("A node sends only messages that the lab's protocol allows.", VIOLATION_HINT)
-ALLOWED_REPLIES = Requirement("A reply has one of the types that the lab lists for its request.", VIOLATION_HINT)
-HANDLER_RETURNS = Requirement("A handler returns promptly.", LOOP_HINT)
-NO_FLOOD = Requirement("Messages and timers do not multiply without end.", FLOOD_HINT)
-BOUNDED_TRAFFIC = Requirement("The nodes send a limited amount of data.", MESSAGE_SIZE_HINT)
-HANDLED_MESSAGES = Requirement(
-    "A node has a handler for every message that it receives.",
-    "Is the handler or its `@on` decorator missing, or was the message meant for another node?",
-)
-WELL_TYPED_MESSAGES = Requirement(
-    "Each field of a message has its declared type.",
-    "Where does the sender get the value of that field, and are the arguments in the right order?",
 )
 
 Trials = Callable[[Random, int], Iterator[Trial]]
@@ -81,41 +59,12 @@ class TrialStage(Protocol):
         """Return the final result for a trial that appears to break the property."""
 
 
-def explain_crash(error: BaseException) -> CheckResult:
-    """Return the result for a run in which a node crashed. If it raised `NotYet`, the result says what to write."""
-    _, not_yet, message = str(error).partition("NotYet: ")
-    if not_yet:
-        return to_do(message.split(" It happened in ")[0])
-    if violation := str(error).partition(f"{ProtocolViolationError.__name__}: ")[2]:
-        return _breaking(ALLOWED_MESSAGES, violation)
-    if isinstance(error, MessageStorm):
-        return _breaking(BOUNDED_TRAFFIC if isinstance(error, TooMuchSentError) else NO_FLOOD, str(error))
-    if f"{HandlerStuck.__name__}: " in str(error):
-        return _breaking(HANDLER_RETURNS, str(error))
-    return replace(broken(str(error), rule=_rule_behind(error)), hint=FIX_CRASH_FIRST)
-
-
-def _rule_behind(error: BaseException) -> Requirement:
-    """Return the rule that a node's error breaks. Errors cross process boundaries as text, so the text decides."""
-    # The text of a student's exception could contain any phrase, but it always follows a colon.
-    summary = str(error).partition(": ")[0]
-    if isinstance(error, Mistake) or summary.endswith(Mistake.__name__):
-        return FOLLOWS_API
-    if " has no handler for " in summary:
-        return HANDLED_MESSAGES
-    return WELL_TYPED_MESSAGES if " cannot decode a message " in summary else NO_EXCEPTION
-
-
-def _breaking(rule: Requirement, headline: str) -> CheckResult:
-    return replace(broken(headline, rule=rule), hint=rule.hint)
-
-
 def check_run(prop: Property, run: Run) -> CheckResult:
     """Check a property on a run, or explain its crash or wrong reply, which override the property's hint."""
     if run.error is not None:
         return explain_crash(run.error)
     if violation := wrong_reply(run.history):
-        return _breaking(ALLOWED_REPLIES, violation)
+        return breaking(ALLOWED_REPLIES, violation)
     with checking_one_of_many():  # A property says itself whether a trial exercised it.
         result: CheckResult = prop.check(with_given_types(run))
     return replace(result, hint="")

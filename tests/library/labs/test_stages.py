@@ -14,9 +14,9 @@ from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.errors import Mistake
 from ds101.labs import NotYet
 from ds101.labs.specification import Effort, Property
-from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage, judge_in_stages, parallel, trial_runner
+from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage, crash_results, judge_in_stages, parallel
+from ds101.labs.stages.crash_results import FIX_CRASH_FIRST, FLOOD_HINT, LOOP_HINT, MESSAGE_SIZE_HINT
 from ds101.labs.stages.jitter import JitterProbe
-from ds101.labs.stages.trial_runner import FIX_CRASH_FIRST, FLOOD_HINT, LOOP_HINT, MESSAGE_SIZE_HINT
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultEvent, FaultSchedule
 from ds101.verdict import Verdict
@@ -286,7 +286,7 @@ def test_a_message_flood_is_stopped_and_reported():
     assert verdicts(results)[0] is Verdict.BROKEN
     assert "messages or timers keep multiplying" in results["never twice"].headline
     assert results["never twice"].hint == FLOOD_HINT
-    assert results["never twice"].rule is trial_runner.NO_FLOOD
+    assert results["never twice"].rule is crash_results.NO_FLOOD
 
 
 def test_growing_messages_are_stopped_before_they_exhaust_memory():
@@ -294,23 +294,23 @@ def test_growing_messages_are_stopped_before_they_exhaust_memory():
     assert verdicts(results)[0] is Verdict.BROKEN
     assert "More than 20 MB had been sent" in results["never twice"].headline
     assert results["never twice"].hint == MESSAGE_SIZE_HINT
-    assert results["never twice"].rule is trial_runner.BOUNDED_TRAFFIC
+    assert results["never twice"].rule is crash_results.BOUNDED_TRAFFIC
 
 
 def test_a_class_that_is_not_a_node_is_reported():
     results = results_of(dict, [UNIQUENESS], IN_MEMORY)  # type: ignore[arg-type]
     assert results["never twice"].verdict is Verdict.BROKEN
     assert "Node" in results["never twice"].headline
-    assert results["never twice"].rule is trial_runner.FOLLOWS_API
+    assert results["never twice"].rule is crash_results.FOLLOWS_API
 
 
 @pytest.mark.parametrize("kind", ["orders", "simulation"])
 @pytest.mark.parametrize(
     ("action", "rule"),
     [
-        (lambda node: node.send("n2", News("unexpected")), trial_runner.HANDLED_MESSAGES),
-        (lambda node: node.set_timer("soon", after=1), trial_runner.FOLLOWS_API),
-        (lambda node: {}["n2 has no handler for this"], trial_runner.NO_EXCEPTION),
+        (lambda node: node.send("n2", News("unexpected")), crash_results.HANDLED_MESSAGES),
+        (lambda node: node.set_timer("soon", after=1), crash_results.FOLLOWS_API),
+        (lambda node: {}["n2 has no handler for this"], crash_results.NO_EXCEPTION),
     ],
 )
 def test_an_error_and_its_replay_name_the_rule_that_the_node_broke(kind, action, rule):

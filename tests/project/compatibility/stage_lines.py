@@ -26,8 +26,8 @@ from ds101.labs import judge
 from ds101.labs.checker import Checker
 from ds101.labs.replay_outcome import ReplayOutcome, outcome_of
 from ds101.labs.specification import Effort, Lab, Property, find_lab
+from ds101.labs.stages.crash_results import BOUNDED_TRAFFIC, HANDLER_RETURNS, NO_FLOOD
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.trial_runner import BOUNDED_TRAFFIC, HANDLER_RETURNS, NO_FLOOD
 from ds101.trials import Trial
 from ds101.verdict import Verdict
 
