@@ -17,6 +17,8 @@ lab01: 0 of 1 points
 - checking.py           `check` and `judge`
 - checker.py            one check: the saved counterexamples, and then the normal trials
 - saved_counterexamples.py  the files in which `check` keeps its counterexamples
+- replay_line.py        `ReplayLine`, which parses and prints the replay line of a stage
+- former_stages.py      the stages of earlier releases, whose replay lines still work
 - replay_text.py        reading a replay line as it was printed, and encoding it for a shell
 - replay_outcome.py     the three outcomes of a replay
 - any_design.py         the context in which a lab runs a solution, which may have any design

@@ -8,10 +8,12 @@ from contextlib import ExitStack
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, inconclusive
+from ds101.errors import Mistake
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.borrowed_code import notice_for
 from ds101.labs.cases import judge_by_cases
 from ds101.labs.isolated_call import runner_of
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.report import Report
 from ds101.labs.saved_counterexamples import SavedCounterexamples
 from ds101.labs.specification import (
@@ -189,14 +191,19 @@ class Checker:
         by_cases = self._lab.judging is judge_by_cases
         if by_cases and runner_of(*self._parts.values()):
             preload(runner_of.__module__)  # The parts run in a sandbox, so no local process needs the lab's code.
-        elif by_cases or _may_start_nodes(self._effort):
+        elif by_cases or _may_start_nodes(self._asked, self._effort):
             for module in dict.fromkeys(prop.check.__module__ for prop in self._asked):
                 preload(module)  # This also loads the lab's own node classes, so that node processes start quickly.
 
 
-def _may_start_nodes(effort: Effort) -> bool:
+def _may_start_nodes(asked: Iterable[Property], effort: Effort) -> bool:
     """Return whether a check in stages may use real processes. Otherwise, it does not need the supervisor."""
-    return ": real " in effort.replay if effort.replay else not effort.worlds or "processes" in effort.worlds
+    if not effort.replay:
+        return not effort.worlds or "processes" in effort.worlds
+    try:
+        return any(ReplayLine.parse(prop, effort.replay).runtime is Runtime.PROCESSES for prop in asked)
+    except Mistake:  # The lab's evaluator reports an invalid line, unless it has a format of its own.
+        return False
 
 
 def _unscored(result: CheckResult, notice: str) -> CheckResult:

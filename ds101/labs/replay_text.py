@@ -18,7 +18,6 @@ import os
 import re
 import shlex
 import zlib
-from collections.abc import Iterable
 from functools import cache
 from itertools import islice
 from pathlib import Path
@@ -27,10 +26,10 @@ from random import Random
 import msgspec
 
 from ds101.errors import Mistake
+from ds101.labs.replay_line import INVALID_LINE, ReplayLine
 from ds101.labs.specification import Lab, Property
 
 LAST = "last"  # In place of a replay line, this selects the most recent failure.
-INVALID_LINE = "The replay line is not valid. Copy the entire line from the report."
 WORD_PREFIX = "ds101_"
 MAX_LINE_BYTES = 10_000_000
 SAMPLE_CASES = 100  # The number of test cases whose wording decides whether a line break replaced a space.
@@ -61,7 +60,7 @@ def read_replay_line(lab: Lab, text: str, *, printed: bool = False) -> str:
     if prop is None:
         raise Mistake(f"The replay line names no property of {lab.name}. Copy the entire line from the report.")
     rest = _without_prefix(text, prop.title)
-    if "stages" in prop.data:
+    if prop.stages:
         rest = _unwrap_run(prop, rest)
     elif "cases" in prop.data and "\n" in rest:
         rest = _unwrap_case(prop, rest)
@@ -139,17 +138,11 @@ def _unescape(text: str) -> str:
 
 def _unwrap_run(prop: Property, text: str) -> str:
     """Remove the line breaks from a stage's name, its runtime and the encoded run."""
-    for name in (name for stage in prop.data["stages"] for name in _names_of(stage)):
-        for runtime in ("day", "real", "order"):
-            start = f"{name}: {runtime}"
-            if re.match(_loosely(start), text):
-                pieces = re.findall(r"(\s*)(\S+)", _without_prefix(text, start))
-                return f"{start} {' '.join(_rejoin(pieces, has_trial=runtime != 'order'))}"
+    for line in ReplayLine.beginnings(prop):
+        if re.match(_loosely(line.heading), text):
+            pieces = re.findall(r"(\s*)(\S+)", _without_prefix(text, line.heading))
+            return f"{line.heading} {' '.join(_rejoin(pieces, line.has_trial))}"
     raise Mistake(INVALID_LINE)
-
-
-def _names_of(stage: object) -> Iterable[str]:
-    return (getattr(stage, "name", ""), *getattr(stage, "former_stages", ()))
 
 
 def _rejoin(pieces: list[tuple[str, str]], has_trial: bool) -> list[str]:

@@ -90,11 +90,8 @@ class Stage(Protocol):
         """The runtime: "orders" (the model checker), "simulation" or "processes"."""
 
     @property
-    def nodes(self) -> Callable[[Parts], Any]:
-        """The function that builds the node classes from the student's parts."""
-
-    def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> Any:
-        """Return an object that searches this stage for violations of the properties in `asked`."""
+    def former_stages(self) -> Mapping[str, Mapping[str, Any]]:
+        """The keys of the stages that this one replaces, each with the settings that build its nodes."""
 
 
 class PropertyOptions(TypedDict, total=False):
@@ -193,6 +190,26 @@ class Property:
         object.__setattr__(self, "display_name", self.display_name or self.title)
         object.__setattr__(self, "needs", _as_names(self.needs))
         object.__setattr__(self, "data", _Options(self.data))
+
+    @property
+    def stages(self) -> Sequence[Stage]:
+        """The stages in which the property is checked. There are none if the lab uses test cases."""
+        return self.data.get("stages", ())
+
+    @property
+    def is_liveness(self) -> bool:
+        """Whether the property has a deadline. Otherwise it is a safety property."""
+        return self.data.get("liveness", False)
+
+    @property
+    def shows_run(self) -> bool:
+        """Whether the report shows a failing trial, and not only its headline."""
+        return self.data.get("show_run", True)
+
+    @property
+    def model_check(self) -> Callable[[View], CheckResult]:
+        """The function that checks one state of the model checker."""
+        return self.data.get("model_check", self.check)
 
     def __repr__(self) -> str:
         return f"<{self.lab}, {self.display_name}: {self.sentence}>"

@@ -12,8 +12,8 @@ from ds101.errors import MessageStorm, Mistake, NodeError
 from ds101.explorer import replay
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
 from ds101.host import IN_BROWSER
+from ds101.labs.replay_line import INVALID_LINE
 from ds101.labs.replay_outcome import not_applicable
-from ds101.labs.replay_text import INVALID_LINE
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
 from ds101.labs.stages.crash_results import explain_crash
