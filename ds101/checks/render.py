@@ -1,6 +1,7 @@
 """Rendering of a result as text or HTML: the statement, what happened, a picture, the replay line and a hint.
 
-Checks, counterexamples, the model checker and the labs all use this format.
+Checks, counterexamples and the model checker use `text_of` and `html_of`. A lab's report arranges the same parts in its
+own way. Each part has a function for text and one for HTML, which return nothing if the result lacks that part.
 
 >>> from ds101.checks import broken
 >>> from dataclasses import replace
@@ -19,22 +20,19 @@ Checks, counterexamples, the model checker and the labs all use this format.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from html import escape
 from typing import Protocol
 
+from ds101.checks.plain_steps import rows_of
 from ds101.draw.picture import Picture
+from ds101.draw.row import PREFORMATTED, SUMMARY, Row
 from ds101.verdict import Verdict
 
 VERDICT_SYMBOLS = {Verdict.HOLDS: "✓", Verdict.BROKEN: "✗", Verdict.INCONCLUSIVE: "?"}
-MAX_UNFOLDED_REPLAY = 120  # characters
-SUMMARY_PREFIXES = ("…", "↻")  # A line that starts with one of these summarizes several steps.
-ASIDE_PREFIX = "· "  # A line that starts with this is a remark between steps, and gets no number.
-PRENUMBERED = re.compile(r" *(\d[\d,]*|✗)  (?! )| *…  ")  # A step that already has a number, or a symbol in its place.
-TIME = re.compile(r"[\d.]+ m?s")
 CELL_STYLE = 'style="text-align:left;vertical-align:top;padding:1px 12px 1px 0;border:none"'
 CODE_STYLE = 'style="white-space:pre-wrap"'
-CHANGE_STYLE = 'style="border-bottom:2px solid #d97706;margin-right:12px;white-space:nowrap"'
+CHANGE_STYLE = 'style="border-bottom:2px solid #d97706;margin-right:12px;white-space:pre"'
 
 
 class Renderable(Protocol):
@@ -60,15 +58,121 @@ class Renderable(Protocol):
 
 def text_of(result: Renderable, symbol: str = "") -> str:
     """Render a result as plain text, for a terminal or nbgrader's feedback. `symbol` replaces that of its verdict."""
-    picture = _picture(result)
+    footer = "\n  ".join(filter(None, (replay_text(result), hint_text(result))))
     blocks = [
-        [f"{symbol or VERDICT_SYMBOLS[result.verdict]} {result.first_line}"],
-        [f"  {_headline(result)}"] if result.headline else [],
-        [f"  {line}" for line in _numbered(result.steps)],
-        [f"  {line}" for line in picture.text] if picture else [],
-        [f"  {line}" for line in _footer_lines(result)],
+        headline_text(result),
+        "\n  ".join(step_lines(result.steps)),
+        "\n  ".join(picture_lines(result)),
+        footer,
     ]
-    return "\n\n".join("\n".join(lines) for lines in blocks if lines)
+    return "\n\n  ".join([rule_text(result, symbol), *filter(None, blocks)])
+
+
+def html_of(result: Renderable, symbol: str = "") -> str:
+    """Render a result as HTML for a notebook, with all of its text escaped. `symbol` replaces that of its verdict."""
+    parts = [
+        rule_html(result, symbol),
+        headline_html(result),
+        hint_html(result),
+        steps_html(result.steps),
+        picture_html(result),
+        replay_html(result),
+    ]
+    return f'<div class="ds101-answer">{"".join(parts)}</div>'
+
+
+# The parts as text, without indentation
+
+
+def rule_text(result: Renderable, symbol: str = "") -> str:
+    """Return the symbol of the verdict, followed by the broken rule or the statement."""
+    return f"{symbol or VERDICT_SYMBOLS[result.verdict]} {result.first_line}"
+
+
+def headline_text(result: Renderable) -> str:
+    """Return what happened, together with the effort that it took to find the failure.
+
+    A headline without a final period may end in a line of the user's code, so nothing is appended to it.
+    """
+    if not result.headline or not result.looked or result.verdict is not Verdict.BROKEN:
+        return result.headline
+    if result.headline.endswith("."):
+        return f"{result.headline} Found after {result.looked}."
+    return f"Found after {result.looked}: {result.headline}"
+
+
+def hint_text(result: Renderable) -> str:
+    """Return the labeled hint of a failure."""
+    return f"Hint:  {result.hint}" if _has_hint(result) else ""
+
+
+def step_lines(steps: Sequence[str]) -> list[str]:
+    """Return a line for each row, with the number of its step if it has one."""
+    rows = rows_of(steps)
+    width = max((len(_label(row)) for row in rows), default=0)
+    return [row if row.kind == PREFORMATTED else f"{_label(row):>{max(width, 1)}}  {row}" for row in rows]
+
+
+def picture_lines(result: Renderable) -> list[str]:
+    """Return the text form of the picture. The diagram of a run has none, because its steps say the same."""
+    picture = _picture(result)
+    return list(picture.text) if picture else []
+
+
+def replay_text(result: Renderable) -> str:
+    """Return the labeled replay line."""
+    return f"Replay:  {result.replay}" if result.replay else ""
+
+
+# The parts as HTML. Slides show the paragraphs that have no class.
+
+
+def rule_html(result: Renderable, symbol: str = "") -> str:
+    """Return the symbol of the verdict, followed by the broken rule or the statement in bold."""
+    return f"<p>{symbol or VERDICT_SYMBOLS[result.verdict]} <b>{with_code(result.first_line)}</b></p>"
+
+
+def headline_html(result: Renderable) -> str:
+    """Return what happened, as a paragraph."""
+    return f"<p>{with_code(headline_text(result))}</p>" if result.headline else ""
+
+
+def hint_html(result: Renderable) -> str:
+    """Return the hint of a failure, as a paragraph."""
+    return f'<p class="ds101-hint"><i>Hint: {with_code(result.hint)}</i></p>' if _has_hint(result) else ""
+
+
+def steps_html(steps: Sequence[str]) -> str:
+    """Return the steps as a table, with columns for the number, the time, the actor, the action and its effects."""
+    rows = rows_of(steps)
+    if any(row.kind == PREFORMATTED for row in rows):
+        return f'<pre style="overflow-x:auto;font-size:90%">{escape(chr(10).join(rows))}</pre>'
+    has_times = any(row.time for row in rows)
+    body = "".join(f"<tr>{_cells(row, has_times)}</tr>" for row in rows)
+    return f'<table style="border:none;font-size:90%">{body}</table>' if rows else ""
+
+
+def picture_html(result: Renderable) -> str:
+    """Return the picture, which scrolls sideways if the page is too narrow."""
+    picture = _picture(result)
+    return f'<div style="overflow-x:auto">{picture.svg}</div>' if picture else ""
+
+
+def replay_html(result: Renderable) -> str:
+    """Return the replay line, folded."""
+    if not result.replay:
+        return ""
+    code = f'<code style="overflow-wrap:anywhere;white-space:pre-wrap">{escape(result.replay)}</code>'
+    return f'<details><summary>Replay line</summary><p class="ds101-replay">Replay: {code}</p></details>'
+
+
+def with_code(text: str) -> str:
+    """Escape text for HTML, and format the spans between backticks as code."""
+    return re.sub(r"`([^`]+)`", r"<code>\1</code>", escape(text))
+
+
+def _has_hint(result: Renderable) -> bool:
+    return bool(result.hint) and result.verdict is Verdict.BROKEN
 
 
 def _picture(result: Renderable) -> Picture | None:
@@ -76,84 +180,20 @@ def _picture(result: Renderable) -> Picture | None:
     return result.picture if result.verdict is Verdict.BROKEN or result.replay else None
 
 
-def _headline(result: Renderable) -> str:
-    """Combine the headline with the effort that it took to find the failure.
-
-    A headline without a final period may end in a line of the user's code, so nothing is appended to it.
-    """
-    if not result.looked or result.verdict is not Verdict.BROKEN:
-        return result.headline
-    if result.headline.endswith("."):
-        return f"{result.headline} Found after {result.looked}."
-    return f"Found after {result.looked}: {result.headline}"
+def _label(row: Row) -> str:
+    return "" if row.number is None else str(row.number)
 
 
-def _numbered(steps: Sequence[str]) -> Iterator[str]:
-    """Number the steps, except for summaries, asides and steps that already have a number."""
-    skipped = [bool(step.startswith((*SUMMARY_PREFIXES, ASIDE_PREFIX)) or PRENUMBERED.match(step)) for step in steps]
-    width = len(str(len(steps) - sum(skipped)))
-    number = 0
-    for step, is_skipped in zip(steps, skipped, strict=True):
-        number += not is_skipped
-        yield step if PRENUMBERED.match(step) else f"{'' if is_skipped else number:>{width}}  {step}"
-
-
-def _footer_lines(result: Renderable) -> Iterator[str]:
-    if result.replay:
-        yield f"Replay:  {result.replay}"
-    if result.hint and result.verdict is Verdict.BROKEN:
-        yield f"Hint:  {result.hint}"
-
-
-def html_of(result: Renderable, symbol: str = "") -> str:
-    """Render a result as HTML for a notebook, with all of its text escaped. `symbol` replaces that of its verdict."""
-    picture = _picture(result)
-    parts = [
-        f"<p>{symbol or VERDICT_SYMBOLS[result.verdict]} <b>{with_code(result.first_line)}</b></p>",
-        f"<p>{with_code(_headline(result))}</p>" if result.headline else "",
-        _table(result.steps),
-        f'<div style="overflow-x:auto">{picture.svg}</div>' if picture else "",
-        *(_footer_html(line) for line in _footer_lines(result)),
-    ]
-    return f'<div class="ds101-answer">{"".join(parts)}</div>'
-
-
-def _table(steps: Sequence[str]) -> str:
-    if any(PRENUMBERED.match(step) for step in steps):  # Such steps are already aligned in columns.
-        return f'<pre style="overflow-x:auto;font-size:90%">{escape(chr(10).join(steps))}</pre>'
-    rows = "".join(f"<tr>{_cells(line)}</tr>" for line in _numbered(steps))
-    return f'<table style="border:none;font-size:90%">{rows}</table>' if rows else ""
-
-
-def _cells(line: str) -> str:
-    """Split a step at runs of three or more spaces into cells for its number, time, actor, action and state changes."""
-    number, _, step = line.strip().partition("  ")
-    if not number.isdigit():
-        return f'<td {CELL_STYLE}></td><td {CELL_STYLE} colspan="4">{escape(line.strip())}</td>'
-    columns = re.split(r" {3,}", step.strip())
-    cells = [number]
-    if TIME.fullmatch(columns[0]):
-        cells.append(columns.pop(0).replace(" ", "&nbsp;"))
-    has_actor = len(columns) > 1 and not columns[1].startswith("←")  # An arrow starts a remark, not an action.
-    actor = f"<code>{escape(columns.pop(0)).replace(' ', '&nbsp;')}</code>" if has_actor else ""
-    cells += [actor, f"<code {CODE_STYLE}>{escape(columns[0])}</code>", " ".join(map(_highlighted, columns[1:]))]
+def _cells(row: Row, has_times: bool) -> str:
+    if row.kind == SUMMARY:
+        return f'<td {CELL_STYLE}></td><td {CELL_STYLE} colspan="4">{escape(row.strip())}</td>'
+    time = [_unbroken(row.time)] if has_times else []
+    actor = f"<code>{_unbroken(row.who)}</code>" if row.who else ""
+    changes = [f"<span {CHANGE_STYLE}>{escape(change)}</span>" for change in row.changes]
+    effects = " ".join(filter(None, (escape(row.aside), *changes, *map(escape, row.remarks))))
+    cells = [_label(row), *time, actor, f"<code {CODE_STYLE}>{escape(row.what)}</code>", effects]
     return "".join(f"<td {CELL_STYLE}>{cell}</td>" for cell in cells)
 
 
-def _highlighted(text: str) -> str:
-    """Underline a state change, but not a remark."""
-    is_remark = text.startswith(("(", "←", "✗"))
-    return escape(text) if is_remark else f"<span {CHANGE_STYLE}>{escape(text)}</span>"
-
-
-def _footer_html(line: str) -> str:
-    label, _, text = line.partition("  ")
-    if label == "Hint:":
-        return f"<p><i>{label} {with_code(text)}</i></p>"
-    replay = f'<p>{label} <code style="overflow-wrap:anywhere;white-space:pre-wrap">{escape(text)}</code></p>'
-    return f"<details><summary>Replay line</summary>{replay}</details>" if len(text) > MAX_UNFOLDED_REPLAY else replay
-
-
-def with_code(text: str) -> str:
-    """Escape text for HTML, and format the spans between backticks as code."""
-    return re.sub(r"`([^`]+)`", r"<code>\1</code>", escape(text))
+def _unbroken(text: str) -> str:
+    return escape(text).replace(" ", "&nbsp;")

@@ -4,6 +4,7 @@
 - text_view.py   a trace as numbered lines of text
 - page.py        the diagram and the text view together, for a notebook
 - failure_summary.py   the steps that led to a failure, as text and as a diagram
+- row.py         `Row`, a line of such a list of steps, which keeps its number and its columns
 - timeline.py    client operations as bars on a time axis
 - requests.py    the timeline of a `History`
 - topology.py    a graph of which nodes exchanged messages

@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 from html import escape
 from typing import TYPE_CHECKING, Any, Literal
 
-from ds101.checks.render import ASIDE_PREFIX, SUMMARY_PREFIXES, html_of, text_of
+from ds101.checks.plain_steps import ASIDE_PREFIX, SUMMARY_PREFIXES
+from ds101.checks.render import html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import picture_of, steps_of
 from ds101.draw.text_format import counted

@@ -12,7 +12,8 @@ from collections.abc import Iterable, Sequence
 from html import escape
 
 from ds101.checks.judge_command import MAX_LINE_LENGTH
-from ds101.checks.render import ASIDE_PREFIX, VERDICT_SYMBOLS, html_of, text_of
+from ds101.checks.plain_steps import ASIDE_PREFIX
+from ds101.checks.render import VERDICT_SYMBOLS, html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import as_html
 from ds101.draw.style import DARK, LIGHT, variables
