@@ -19,6 +19,7 @@ KINDS = (
     "partition", "heal", "link", "skew", "log", "change", "print", "error", "invoke", "ok", "fail", "info",
 )  # fmt: skip
 OUTCOMES = ("ok", "fail", "info")  # The kinds of event that end an operation.
+TRIGGERS = ("start", "restart", "deliver", "fire")  # The kinds of event that make a node run a handler.
 RECONSTRUCTED = "reconstructed"  # The detail of a send that was inferred from its delivery, because the sender crashed.
 NOT_KEPT = "(not kept)"  # In a cluster, this key replaces the fields in the body of a long message.
 MAX_LISTED = 60  # The most names that an error message lists in full.
@@ -99,6 +100,17 @@ class Events(Protocol):
     def cut(self) -> int: ...
     @property
     def timed(self) -> bool: ...
+    @property
+    def whole(self) -> Events: ...
+    @property
+    def step_numbers(self) -> Mapping[str, int]: ...
+
+
+def number_steps(events: Iterable[Event]) -> dict[str, int]:
+    """Number the executions of handlers from 1, and return the numbers by the ID of the event that triggers each."""
+    # A client receives a reply at the address of its call, such as `c1.7`, and runs no handler.
+    triggers = (event.id for event in events if event.kind in TRIGGERS and "." not in event.dst)
+    return {trigger: number for number, trigger in enumerate(triggers, start=1)}
 
 
 def base_name(address: str) -> str:

@@ -17,7 +17,7 @@ Verdict.HOLDS
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
@@ -26,7 +26,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 
 from ds101.errors import Mistake
-from ds101.event import KINDS, OUTCOMES, Event, base_name, by_number, in_causal_order, listed, own_lane
+from ds101.event import KINDS, OUTCOMES, Event, base_name, by_number, in_causal_order, listed, number_steps, own_lane
 from ds101.model.arguments import check_options, check_seconds
 from ds101.model.attribute_names import unused_names_allowed
 from ds101.model.known_names import PARTICIPANT, KnownNames, attribute_list, type_name, unknown_name
@@ -53,6 +53,7 @@ class Trace(Sequence[Event]):
 
     # A trace from `trace_so_far` shares a list with its simulation, and copies its events only when it needs them all.
     _shared: tuple[list[Event], range] | None = None
+    _whole: Trace | None = None
 
     def __init__(
         self,
@@ -78,6 +79,19 @@ class Trace(Sequence[Event]):
         shared, positions = self._shared or ([], range(0))
         return tuple(shared[: positions.stop])
 
+    @property
+    def whole(self) -> Trace:
+        """The trace that this one was filtered from, or else this trace. Saving or pickling does not keep it."""
+        return self if self._whole is None else self._whole
+
+    @cached_property
+    def step_numbers(self) -> Mapping[str, int]:
+        """The number of each step in reports and in the debugger, by the ID of the event that triggers it.
+
+        A step is one execution of a handler. A filtered trace keeps the numbers of the whole run.
+        """
+        return number_steps(self) if self._whole is None else self._whole.step_numbers
+
     def __len__(self) -> int:
         return len(self.events if self._shared is None else self._shared[1])
 
@@ -90,7 +104,11 @@ class Trace(Sequence[Event]):
         return shared[positions[index]]
 
     def __getstate__(self) -> dict[str, Any]:
-        return {**vars(self), "events": self.events, "_shared": None}
+        state = {**vars(self), "events": self.events, "_shared": None, "_whole": None}
+        if self._whole is not None:  # The whole run may be large, so a part of it takes along only its numbers.
+            numbers = self.step_numbers
+            state["step_numbers"] = {event.id: numbers[event.id] for event in self if event.id in numbers}
+        return state
 
     def __iter__(self) -> Iterator[Event]:
         return iter(self.events)
@@ -153,18 +171,22 @@ class Trace(Sequence[Event]):
             tests.append(lambda e: e.at < before)
         kept = [event for event in self.events if all(test(event) for test in tests)]
         lanes = self.nodes if nodes is None else [node for node in self.nodes if node in nodes]
-        return Trace(kept, lanes, self.cut, timed=self.timed, known=known)
+        return self.with_events(kept, lanes)
 
-    def with_events(self, events: Iterable[Event]) -> Trace:
+    def with_events(self, events: Iterable[Event], nodes: Sequence[str] | None = None) -> Trace:
         """Return a trace with the same nodes and settings, but only the given events.
 
         Args:
             events: A subset of this trace's events.
+            nodes: The lanes of the new trace, if they differ from this one's.
 
         Returns:
             A new trace.
         """
-        return Trace(events, self.nodes, self.cut, timed=self.timed, known=self._all_names)
+        lanes = self.nodes if nodes is None else nodes
+        part = Trace(events, lanes, self.cut, timed=self.timed, known=self._all_names)
+        part._whole = self.whole
+        return part
 
     @cached_property
     def _all_names(self) -> KnownNames:
@@ -315,7 +337,7 @@ class Trace(Sequence[Event]):
             **options: The options of `ds101.draw.as_text`.
 
         Returns:
-            One line for each step.
+            A numbered line for each message or other event. These are line numbers, not the numbers of steps.
         """
         from ds101.draw import as_text
 

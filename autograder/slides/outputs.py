@@ -55,7 +55,8 @@ def read_outputs(cell: Cell) -> Outputs:
             html = re.sub(r"<script>.*?</script>", "", html, flags=re.S)
             outputs.figures += [figure(image) for image in IMAGE.findall(html)]
             if "ds101-answer" in html:
-                verdict += "".join(re.findall(r"<p>(?!Exploration|Replay|<i>Hint).*?</p>", html, re.S)[:2])
+                # The other paragraphs of a report, such as its hint, have a class.
+                verdict += "".join(re.findall(r"<p>.*?</p>", html, re.S)[:2])
                 verdict += "" if outputs.figures else "".join(re.findall(r"<table.*?</table>", html, re.S))
     if result := RESULT.search(printed):
         outputs.result = result[1]

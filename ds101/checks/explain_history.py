@@ -14,6 +14,7 @@ from ds101.checks.result import CheckResult, broken
 from ds101.checks.search import Search
 from ds101.checks.search_operations import Item
 from ds101.draw.picture import Picture
+from ds101.draw.row import PREFORMATTED, Row
 from ds101.draw.text_format import truncate
 from ds101.draw.timeline import Bar, clock, timeline
 from ds101.history import Operation
@@ -119,12 +120,13 @@ def _steps(violation: FirstViolation, model: Model, shown: Sequence[int]) -> lis
 
 
 def columns(rows: Sequence[tuple[str, str, str, str, str]]) -> list[str]:
-    """Format rows as lines with aligned columns."""
+    """Format rows as lines with aligned columns, the first of which is a number or a symbol."""
     widths = [max((len(row[column]) for row in rows), default=0) for column in range(4)]
-    return [
+    lines = (
         f"{row[0]:>{widths[0]}}  {row[1]:{widths[1]}}  {row[2]:{widths[2]}}  {row[3]:{widths[3]}}  {row[4]}".rstrip()
         for row in rows
-    ]
+    )
+    return [Row(line, kind=PREFORMATTED) for line in lines]
 
 
 def _picture(

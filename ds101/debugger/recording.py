@@ -17,6 +17,7 @@ from typing import Any, NamedTuple, TextIO
 from ds101.debugger.line_tracer import LAB_PACKAGE, Line, LineTracer
 from ds101.debugger.values import readable
 from ds101.errors import Ds101Error, Mistake
+from ds101.event import number_steps
 from ds101.model.node import attributes_of
 from ds101.model.source_location import cell_of
 from ds101.trace import Event, Trace
@@ -60,7 +61,7 @@ class Step:
     """One execution of a handler.
 
     Attributes:
-        number: The position among all steps of the run, starting at 1.
+        number: The position among all steps of the run, starting at 1. Reports list the step under this number.
         event: The start, restart, delivery or timer that triggered the handler.
         trigger: The full text of the message or timer, or an empty string for a start or a restart.
         lines: The lines of the user's code that ran, in the order of their first execution.
@@ -194,12 +195,13 @@ class _Recorder:
         for event in trace:
             if event.kind == "send":
                 sent[event.cause].append(event)
+        numbers = number_steps(trace)
         steps: list[Step] = []
         for event in trace:
             if event.id in self._steps:
                 step, lines = self._steps[event.id]
                 sends = tuple(map(Send, sent[event.id], lines))  # A crash can prevent the last messages.
-                steps.append(replace(step, number=len(steps) + 1, event=event, sends=sends))
+                steps.append(replace(step, number=numbers[event.id], event=event, sends=sends))
         files = dict.fromkeys(function.file for step in steps for function in step.functions)
         return Recording(trace, tuple(steps), {file: _source_of(file) for file in files})
 

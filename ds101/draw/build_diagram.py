@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from itertools import takewhile
 from operator import attrgetter
 
 from ds101.draw.diagram import OTHERS, DiagramModel, MessagePath, Step
@@ -20,10 +21,11 @@ NOT_SHOWN = -1
 
 
 @gc_paused()
-def diagram_model(trace: Events) -> DiagramModel:
+def diagram_model(trace: Events, *, in_report: bool = False) -> DiagramModel:
     """Group the events of a trace into steps and message paths.
 
-    A filtered trace can contain messages to or from nodes that have no lane. Those nodes share one extra lane.
+    A filtered trace can contain messages to or from nodes that have no lane. Those nodes share one extra lane. The
+    reader of a report did not choose its filter, so with `in_report`, no note says that an event is missing.
     """
     addresses = {*map(attrgetter("src"), trace.events), *map(attrgetter("dst"), trace.events)}
     hidden_nodes = set(map(base_name, addresses)) - {"", *trace.nodes}
@@ -34,8 +36,7 @@ def diagram_model(trace: Events) -> DiagramModel:
             builder.add_message(event)
         else:
             builder.add(event)
-    for message_path in builder.message_paths:
-        message_path.in_flight = not trace.timed and message_path.ended_at is None
+    _note_missing_ends(builder.paths_by_send, trace, in_report)
     all_lanes = [*trace.nodes, *([extra_lane] if builder.has_hidden_nodes else [])]
     lanes = [lane for lane in all_lanes if lane in builder.clients] + [
         lane for lane in all_lanes if lane not in builder.clients
@@ -50,6 +51,27 @@ def diagram_model(trace: Events) -> DiagramModel:
         trace.cut,
         trace.timed,
     )
+
+
+def _note_missing_ends(paths_by_send: Mapping[str, list[MessagePath]], trace: Events, in_report: bool) -> None:
+    fates = _fates(trace) if in_report else {}
+    unknown = "delivery not in trace" if trace.timed and not in_report else "still on its way"
+    for send, copies in paths_by_send.items():
+        for message_path in copies:
+            if message_path.ended_at is None:
+                message_path.missing_end = fates.get(send, unknown)
+            elif message_path.tail is None and not in_report:
+                message_path.missing_end = "send not in trace"
+
+
+def _fates(trace: Events) -> dict[str | None, str]:
+    """Return what became of each message in the whole run before a filtered trace ends, by the ID of its send."""
+    if trace.whole is trace or not trace.events:
+        return {}
+    last = trace.events[-1].id
+    earlier = list(takewhile(lambda event: event.id != last, trace.whole.events))
+    lost = {event.cause: "never arrives" for event in earlier if event.kind == "drop"}
+    return lost | {event.cause: "arrives later" for event in earlier if event.kind == "deliver"}
 
 
 def _unused_lane_name(names: Sequence[str]) -> str:
@@ -78,7 +100,7 @@ class _Builder:
         self._step_of: dict[str | None, Step] = {}  # By the ID of any event in the step.
         self._latest: dict[str, Step] = {}  # By lane.
         self._faults: dict[str, Event] = {}  # By fault name.
-        self._paths_by_send: dict[str, list[MessagePath]] = {}  # By the ID of the send event.
+        self.paths_by_send: dict[str, list[MessagePath]] = {}  # By the ID of the send event.
 
     def add_message(self, event: Event) -> None:
         """Add a send, a delivery or a drop, if its sender or its receiver has its own lane."""
@@ -160,11 +182,11 @@ class _Builder:
         message_path.reconstructed = event.detail == RECONSTRUCTED
         step.departures.append(message_path)
         self.message_paths.append(message_path)
-        self._paths_by_send[event.id] = [message_path]
+        self.paths_by_send[event.id] = [message_path]
 
     def _end(self, event: Event) -> MessagePath:
         """Return the path that this delivery or drop ends, or a new path if the message is a duplicate."""
-        copies = self._paths_by_send.setdefault(event.cause or event.id, [])
+        copies = self.paths_by_send.setdefault(event.cause or event.id, [])
         message_path = copies[0] if copies else None
         if message_path is None or message_path.ended_at is not None:
             message_path = self._new_path(event)

@@ -53,7 +53,7 @@ class MessagePath:
     ended_at: float | None = None
     reconstructed: bool = False
     lost: str | None = None  # The reason why the message was dropped.
-    in_flight: bool = False  # True if the message is known to be in flight when the run ends.
+    missing_end: str = ""  # The note about a send or a delivery that the trace does not contain.
     tooltip: str = ""  # Cached, because both the arrow and its label show it.
     _forms: Sequence[str] = ()
 

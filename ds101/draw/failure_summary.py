@@ -1,7 +1,7 @@
 """The short summary of a run that appears in failure reports, as text and as a diagram.
 
-Each line of text has columns for the participants, the event, and the changes to the node's attributes. Columns are
-separated by at least three spaces. A line that begins with an ellipsis counts the steps that were omitted.
+Each line of text is a `Row`, with columns for the participants, the event, and the changes to the node's attributes.
+A row that describes the execution of a handler carries the number of that step, which the debugger uses too.
 """
 
 from __future__ import annotations
@@ -14,42 +14,76 @@ from ds101.draw.build_diagram import diagram_model
 from ds101.draw.causal_slice import causal_slice
 from ds101.draw.diagram import DiagramModel
 from ds101.draw.picture import Draw, Picture
-from ds101.draw.repeats import Fold
-from ds101.draw.selection import Item, select
+from ds101.draw.row import SUMMARY, Row
+from ds101.draw.selection import Item, is_quiet_start, select
 from ds101.draw.spacetime import spacetime
 from ds101.draw.text_format import duration, truncate
-from ds101.draw.text_view import RESTART_MARKER, Line, lines_of
+from ds101.draw.text_view import Line, lines_of
 from ds101.event import Events
 
-MAX_LINES = 18
+SHORT_RUN = 30  # A run of up to this many steps is listed in full.
+MAX_UNABRIDGED = 300  # Even a short run is abridged if its faults, calls and steps add up to more than this.
+MAX_LINES = 18  # The number of lines for a longer run.
 MAX_DRAWN = 40  # The maximum number of steps in the diagram.
 COLUMN_SEPARATOR = "   "
-MAX_EVENT_WIDTH = (
-    46  # An event with a longer description pushes its changes to the right, and does not widen the column.
-)
+MAX_EVENT_WIDTH = 46  # A longer description pushes its changes to the right, and does not widen the column.
 MAX_LINE_LENGTH = 150
-KILLED = "✗ crashed: SIGKILL"
 
 
-def steps_of(trace: Events, at_most: int = MAX_LINES, *, pinned: Mapping[str, str] | None = None) -> tuple[str, ...]:
+def steps_of(trace: Events, at_most: int | None = None, *, pinned: Mapping[str, str] | None = None) -> tuple[Row, ...]:
     """Summarize a run in one line per step.
 
     Args:
         trace: The run to summarize.
-        at_most: The maximum number of lines, apart from those of pinned steps.
+        at_most: The maximum number of lines, apart from those of pinned steps and of the `final_steps`. By default, a
+            run of up to 30 steps has no limit, and a longer one gets 18 lines.
         pinned: The steps that must not be omitted. Each is given by the ID of the event that triggers it, with a
             remark to show next to it, which may be empty.
 
     Returns:
-        Every step of a short run, or the last steps of a long run and those that led to them.
+        Every step of a short run, or the last steps of a long run and those that led to them. Each is a string that
+        also has the step's `number` and its columns as attributes.
     """
-    model = diagram_model(trace)
+    model = diagram_model(trace, in_report=True)
     pinned = pinned or {}
-    items = select(model).items
-    if any(step.head.id in pinned for item in items if isinstance(item, Fold) for step in item.hidden):
-        items = select(model, folded=False).items
-    chosen = causal_slice(items, at_most, lambda item: len(_lines([item], model)), pinned)
-    return tuple(_aligned(list(_crashes_with_restarts(_lines(chosen, model))), model.timed, pinned))
+    if at_most is None and last_step(trace) <= SHORT_RUN and len(model.steps) <= MAX_UNABRIDGED:
+        items = select(model, folded=False, pinned=trace.step_numbers).items
+    else:
+        kept = {*pinned, *final_steps(trace)}
+        items = select(model, pinned=kept).items
+        limit = MAX_LINES if at_most is None else at_most
+        items = causal_slice(items, limit, lambda item: len(_lines([item], model)), kept)
+    lines = _tidied(_lines(items, model), model)
+    return tuple(_rows(lines, trace, pinned))
+
+
+def last_step(trace: Events) -> int:
+    """Return the number of the last step in a trace, which is the length of the run up to there."""
+    numbers = trace.step_numbers
+    return next((numbers[event.id] for event in reversed(trace.events) if event.id in numbers), 0)
+
+
+def final_steps(trace: Events) -> set[str]:
+    """Return the steps at which a run can have gone wrong last, and the steps that sent their messages.
+
+    They are the last step, the last step that raised an exception, and the last message that arrived or was dropped.
+    Each step is given by the ID of the event that triggers it, which a filter may have removed from the trace.
+    """
+    events = {event.id: event for event in trace.whole.events}
+    numbers = trace.step_numbers
+    latest_first = trace.events[::-1]
+    finals = (
+        next((event.id for event in latest_first if event.id in numbers), None),
+        next((event.cause for event in latest_first if event.kind == "error"), None),
+        next((event.id for event in latest_first if event.kind in ("deliver", "drop")), None),
+    )
+    steps = set()
+    for final in (events[name] for name in finals if name in events):
+        steps.add(final.id)
+        send = events.get(final.cause or "")
+        if send is not None and send.kind == "send":
+            steps.add(send.cause or send.id)
+    return steps
 
 
 def picture_of(trace: Events) -> Draw:
@@ -73,49 +107,58 @@ def _lines(items: Sequence[Item], model: DiagramModel) -> list[Line]:
     return [line for line in lines_of(items, model) if not line.quiet]
 
 
-def _crashes_with_restarts(lines: Sequence[Line]) -> Iterator[Line]:
-    """Merge each crash that is immediately followed by a restart into one line."""
-    previous: Line | None = None
+def _tidied(lines: Sequence[Line], model: DiagramModel) -> list[Line]:
+    """Merge each crash into the restart that follows at once, and omit the initial values of a quiet start."""
+    quiet_starts = {step.head.id for step in model.steps if is_quiet_start(step)}
+    kills = {step.head.id for step in model.steps if step.head.detail == "SIGKILL"}
+    tidied: list[Line] = []
     for line in lines:
-        if (
-            previous is not None
-            and (line.who, line.what) == (previous.who, "restarts")
-            and previous.what.startswith("✗")
-        ):
-            description = "✗ crashes and restarts" if previous.what == KILLED else f"{previous.what}; restarts"
-            yield replace(previous, what=description, changes=line.changes, step=line.step)
-            previous = None
-            continue
-        if previous is not None:
-            yield previous
-        previous = line
-    if previous is not None:
-        yield previous
+        if line.step in quiet_starts:
+            tidied.append(replace(line, changes=()))
+        elif line.kind == "restart" and tidied and (tidied[-1].kind, tidied[-1].who) == ("crash", line.who):
+            crash = tidied.pop()
+            what = "✗ crashes and restarts" if crash.step in kills else f"{crash.what}; restarts"
+            tidied.append(replace(line, what=what, at=crash.at))
+        else:
+            tidied.append(line)
+    return tidied
 
 
-def _aligned(lines: Sequence[Line], timed: bool, remarks: Mapping[str, str]) -> Iterator[str]:
+def _rows(lines: Sequence[Line], trace: Events, remarks: Mapping[str, str]) -> Iterator[Row]:
+    """Align the columns of the lines, and give each step its number."""
     who_width = max((len(line.who) for line in lines), default=0)
-    what_width = max(
-        (len(line.what) for line in lines if line.changes and len(line.what) <= MAX_EVENT_WIDTH), default=0
-    )
-    times = [f"{duration(line.at)}{COLUMN_SEPARATOR}" if timed and line.at is not None else "" for line in lines]
+    widths = [len(line.description) for line in lines if line.changes]
+    what_width = max((width for width in widths if width <= MAX_EVENT_WIDTH), default=0)
+    times = [duration(line.at) if trace.timed and line.at is not None else "" for line in lines]
     time_width = max(map(len, times), default=0)
     for line, time in zip(lines, times, strict=True):
         if line.at is None:
-            yield truncate(line.what, MAX_LINE_LENGTH)
+            yield Row(truncate(line.what, MAX_LINE_LENGTH), kind=SUMMARY)
             continue
-        prefix = f"{time:>{time_width}}{line.who:{who_width}}{COLUMN_SEPARATOR}"
-        changes = _fit_changes(line.changes, MAX_LINE_LENGTH - len(prefix) - max(what_width, len(line.what)))
-        text = truncate(prefix + COLUMN_SEPARATOR.join([f"{line.what:{what_width}}", *changes]), MAX_LINE_LENGTH)
-        remark = remarks.get(line.step)
-        yield f"{text.rstrip()}{COLUMN_SEPARATOR}← {remark}" if remark else text.rstrip()
+        when = [f"{time:>{time_width}}"] if trace.timed else []
+        event = COLUMN_SEPARATOR.join([*when, f"{line.who:{who_width}}", f"{line.description:{what_width}}"])
+        changes, is_cut = _fit_changes(line, MAX_LINE_LENGTH - len(event))
+        markers = ("…", *line.markers) if is_cut else line.markers
+        text = truncate(COLUMN_SEPARATOR.join([event, *changes, *markers]), MAX_LINE_LENGTH).rstrip()
+        remark = [f"← {remarks[line.step]}"] if remarks.get(line.step) else []
+        yield Row(
+            COLUMN_SEPARATOR.join([text, *remark]),
+            kind=line.kind,
+            number=trace.step_numbers.get(line.step),
+            time=time,
+            who=line.who,
+            what=truncate(line.what, MAX_LINE_LENGTH),
+            aside=line.aside,
+            changes=changes,
+            remarks=(*markers, *remark),
+        )
 
 
-def _fit_changes(changes: Sequence[str], room: int) -> Sequence[str]:
-    """Keep as many changes as fit into `room` characters, and always keep the marker for a restart."""
-    markers = [change for change in changes if change == RESTART_MARKER]
-    kept = [change for change in changes if change != RESTART_MARKER]
-    ellipsis: list[str] = []
-    while len(kept) > 1 and sum(len(change) + len(COLUMN_SEPARATOR) for change in (*kept, *ellipsis, *markers)) > room:
-        kept, ellipsis = kept[:-1], ["…"]
-    return [*kept, *ellipsis, *markers]
+def _fit_changes(line: Line, room: int) -> tuple[tuple[str, ...], bool]:
+    """Return as many changes as fit into `room` characters beside the line's markers, and whether any were cut."""
+    kept = line.changes
+    markers = line.markers
+    while len(kept) > 1 and sum(len(COLUMN_SEPARATOR + column) for column in (*kept, *markers)) > room:
+        kept = kept[:-1]
+        markers = ("…", *line.markers)
+    return kept, kept != line.changes

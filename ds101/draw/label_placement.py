@@ -58,10 +58,9 @@ def hint_of(arrow: Arrow) -> str:
     """Return the note for an arrow whose send or delivery is not in the diagram."""
     message_path = arrow.message_path
     if arrow.ends == "open":
-        no_delivery = "still on its way" if message_path.in_flight else "delivery not in trace"
-        return "arrives later" if message_path.head is not None else no_delivery
+        return "arrives later" if message_path.head is not None else message_path.missing_end
     if arrow.starts == "open":
-        return "sent earlier" if message_path.tail is not None else "send not in trace"
+        return message_path.missing_end or "sent earlier"
     return ""
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from ds101.event import Event, Events, base_name
@@ -17,6 +18,8 @@ class Part(NamedTuple):
     nodes: tuple[str, ...]
     cut: int
     timed: bool
+    whole: Events
+    step_numbers: Mapping[str, int]
 
 
 def limit_lanes(trace: Events) -> tuple[Events, str | None]:
@@ -36,4 +39,4 @@ def limit_lanes(trace: Events) -> tuple[Events, str | None]:
     events = [e for e in trace.events if e.node in kept and base_name(e.src) in kept and base_name(e.dst) in kept]
     example = ", ".join(f'"{lane}"' for lane in trace.nodes[:2])
     heading = f"{len(lanes)} of {len(trace.nodes):,} lanes. Choose others: trace.filter(nodes=[{example}])"
-    return Part(tuple(events), tuple(lanes), trace.cut, trace.timed), heading
+    return Part(tuple(events), tuple(lanes), trace.cut, trace.timed, trace.whole, trace.step_numbers), heading

@@ -7,7 +7,7 @@ matter. A fold replaces rounds that differ only in their times.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass, field
 from operator import attrgetter
 
@@ -46,12 +46,18 @@ class Fold:
         return max(step.at for step in self.hidden)
 
 
-def fold(steps: Sequence[Step]) -> list[Step | Fold]:
-    """Replace each sequence of repeated rounds with its first occurrence and a `Fold`."""
+def fold(steps: Sequence[Step], pinned: Collection[str] = ()) -> list[Step | Fold]:
+    """Replace each sequence of repeated rounds with its first occurrence and a `Fold`.
+
+    A round is never folded if one of its steps begins with an event whose ID is in `pinned`.
+    """
     rounds = rounds_of(steps)
     fold_at: dict[int, Fold] = {}  # Each fold is placed at the index of its first hidden step.
     hidden: set[int] = set()
     signatures = [round_.signature for round_ in rounds]
+    for index, round_ in enumerate(rounds if pinned else ()):
+        if any(step.head.id in pinned for step in round_.steps):
+            signatures[index] = -1 - index  # No other round has this signature.
     start = 0
     while start < len(rounds):
         period, times = best_repeat(signatures, start)

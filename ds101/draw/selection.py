@@ -6,7 +6,7 @@ If there are still too many items, the beginning and the end are kept, and a `Ga
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 from ds101.draw.diagram import DiagramModel, Step
@@ -48,8 +48,11 @@ def select(
     before: float | None = None,
     folded: bool = True,
     at_most: int | None = None,
+    pinned: Collection[str] = (),
 ) -> Selection:
     """Choose the steps to show. The options are those of `spacetime`, with `folded` in place of `fold`.
+
+    A step that begins with an event whose ID is in `pinned` is neither folded nor dropped as a quiet start.
 
     Raises:
         ValueError: If both `first` and `last` are given, or if a count is not positive.
@@ -60,8 +63,8 @@ def select(
         if count is not None and count < 1:
             raise ValueError(f"{name}={count} would show nothing. Pass a positive number.")
     low, high = _window(model, first, last, after, before)
-    steps = [step for step in model.steps[low:high] if not _is_quiet_start(step)]
-    items: list[Item] = list(fold(steps)) if folded else list(steps)
+    steps = [step for step in model.steps[low:high] if step.head.id in pinned or not is_quiet_start(step)]
+    items: list[Item] = list(fold(steps, pinned)) if folded else list(steps)
     if at_most is not None:
         items = bounded(items, at_most)
     if model.discarded_events:
@@ -75,7 +78,7 @@ def select(
     return Selection(items, earlier)
 
 
-def _is_quiet_start(step: Step) -> bool:
+def is_quiet_start(step: Step) -> bool:
     """Return whether the step only starts a node and initializes its attributes, which is not worth a row."""
     return step.head.kind == "start" and all(event.kind in ("set", "cancel", "change") for event in step.events[1:])
 

@@ -71,7 +71,8 @@ def spacetime(
         at_most: The maximum number of steps, or None for no limit. The middle of a longer run is omitted.
         width: The width in pixels. A diagram with many lanes may be wider.
         title: The heading of the diagram.
-        ending: If the run exceeds `at_most`, show its last steps and those that they depend on.
+        ending: Draw the run as a failure report does. If it exceeds `at_most`, show its last steps and those that they
+            depend on.
         in_page: Follow JupyterLab's light or dark theme as well as the system's.
 
     Returns:
@@ -128,7 +129,7 @@ def arrange(
     ending: bool = False,
 ) -> Arrangement:
     """Lay out a diagram without painting it. The options are those of `spacetime`."""
-    model = diagram_model(trace)
+    model = diagram_model(trace, in_report=ending)
     bound = None if ending else at_most
     selection = select(model, first=first, last=last, after=after, before=before, folded=fold, at_most=bound)
     if ending and at_most is not None:

@@ -1,4 +1,7 @@
-"""The text view of a trace, with a numbered line for each step, for terminals and screen readers."""
+"""The text view of a trace, for terminals and screen readers.
+
+The view numbers its lines. Reports use the same lines with the numbers of the steps instead (`failure_summary.py`).
+"""
 
 from __future__ import annotations
 
@@ -34,6 +37,9 @@ class Line:
         changes: The changes to the node's attributes.
         quiet: True if the line is unimportant, so that a failure summary can omit it.
         step: In the first line of a step, the ID of the event that begins the step.
+        kind: The kind of the event that the line describes.
+        aside: What happened to a message, such as a delay or a loss.
+        is_forgotten: True if the changes are those of a restart that lost the old values.
     """
 
     who: str
@@ -42,6 +48,19 @@ class Line:
     changes: tuple[str, ...] = ()
     quiet: bool = False
     step: str = ""
+    kind: str = ""
+    aside: str = ""
+    is_forgotten: bool = False
+
+    @property
+    def description(self) -> str:
+        """The event together with its aside."""
+        return f"{self.what}   {self.aside}" if self.aside else self.what
+
+    @property
+    def markers(self) -> tuple[str, ...]:
+        """The annotations that follow the changes."""
+        return (RESTART_MARKER,) if self.is_forgotten else ()
 
 
 @gc_paused()
@@ -111,7 +130,7 @@ def _numbered(lines: Sequence[Line], timed: bool) -> Iterator[str]:
             yield f"{'':{digits + time_width + 2}}  {line.what}"
             continue
         number += 1
-        description = truncate("   ".join([line.what, *line.changes]), MAX_DESCRIPTION_LENGTH)
+        description = truncate("   ".join([line.description, *line.changes, *line.markers]), MAX_DESCRIPTION_LENGTH)
         yield f"{number:{digits + 2}}{time:>{time_width}}  {line.who:{who_width}}  {description}".rstrip()
 
 
@@ -145,10 +164,9 @@ def _with_changes(lines: Sequence[Line], step: Step, model: DiagramModel) -> Ite
     if changes and lines and lines[0].who != plain(step.lane):
         changes[0] = f"{plain(step.lane)}: {changes[0]}"
     # After an interrupted handler, a change may be a value that the handler stored and the restart recovered.
-    if changes and step.head.kind == "restart" and step.head.id not in model.restarts_after_interruption:
-        changes.append(RESTART_MARKER)
+    forgets = bool(changes) and step.head.kind == "restart" and step.head.id not in model.restarts_after_interruption
     for index, line in enumerate(lines):
-        yield replace(line, changes=tuple(changes), step=step.head.id) if index == 0 else line
+        yield replace(line, changes=tuple(changes), step=step.head.id, is_forgotten=forgets) if index == 0 else line
 
 
 def _step_lines(step: Step, shown: set[int], late: float, timed: bool) -> Iterator[Line]:
@@ -156,20 +174,20 @@ def _step_lines(step: Step, shown: set[int], late: float, timed: bool) -> Iterat
     for message_path in step.arrivals:
         yield _arrival(message_path, step.at, late, timed)
     if not lane:
-        yield Line("", f"{'✗ ' if head.kind == 'partition' else ''}{format_world_event(step)}", head.at)
+        yield Line("", f"{'✗ ' if head.kind == 'partition' else ''}{format_world_event(step)}", head.at, kind=head.kind)
     for event in step.events if lane else ():
         if event.kind == "fire":
-            yield Line(lane, f"timer {call_text(event.type, event.body).removesuffix('()')} fires", event.at)
+            yield Line(
+                lane, f"timer {call_text(event.type, event.body).removesuffix('()')} fires", event.at, kind="fire"
+            )
         elif event.kind in OWN_LINE or (event.kind in ("send", "invoke") and describe_event(event, step)):
-            yield Line(lane, _describe_local_event(event, step), event.at)
-    receivers: dict[tuple[str, str, bool], list[str]] = {}  # Identical undelivered messages share a line.
+            yield Line(lane, _describe_local_event(event, step), event.at, kind=event.kind)
+    receivers: dict[tuple[str, str, str, bool], list[str]] = {}  # Identical undelivered messages share a line.
     for message_path in step.departures:
         if message_path.lost is not None:
-            description = f"{_message(message_path)}   ✗ {format_cause(message_path.lost)}"
+            aside = f"✗ {format_cause(message_path.lost)}"
         elif message_path.head is None or message_path.head.index not in shown:
-            no_delivery = "still on its way" if message_path.in_flight else "delivery not in trace"
-            status = "arrives later" if message_path.head is not None else no_delivery
-            description = f"{_message(message_path)}   ({status})"
+            aside = "(arrives later)" if message_path.head is not None else f"({message_path.missing_end})"
         else:
             continue
         quiet = (
@@ -177,9 +195,10 @@ def _step_lines(step: Step, shown: set[int], late: float, timed: bool) -> Iterat
             if message_path.lost is None
             else message_path.lost == f"{message_path.receiver} crashed"
         )
-        receivers.setdefault((plain(message_path.sender), description, quiet), []).append(plain(message_path.receiver))
-    for (sender, description, quiet), names in receivers.items():
-        yield Line(f"{sender} → {', '.join(names)}", description, step.at, quiet=quiet)
+        key = (plain(message_path.sender), _message(message_path), aside, quiet)
+        receivers.setdefault(key, []).append(plain(message_path.receiver))
+    for (sender, message, aside, quiet), names in receivers.items():
+        yield Line(f"{sender} → {', '.join(names)}", message, step.at, quiet=quiet, kind="send", aside=aside)
 
 
 def _is_reported_elsewhere(message_path: MessagePath, step: Step) -> bool:
@@ -190,8 +209,8 @@ def _is_reported_elsewhere(message_path: MessagePath, step: Step) -> bool:
 
 def _arrival(message_path: MessagePath, at: float, late: float, timed: bool) -> Line:
     asides = ["duplicate"] if message_path.copy else []
-    if message_path.tail is None:
-        asides.append("send not in trace")
+    if message_path.missing_end:
+        asides.append(message_path.missing_end)
     elif (
         message_path.ended_at is not None
         and message_path.sent_at is not None
@@ -200,7 +219,8 @@ def _arrival(message_path: MessagePath, at: float, late: float, timed: bool) -> 
         asides.append(
             f"sent {duration(message_path.ended_at - message_path.sent_at)} earlier" if timed else "sent much earlier"
         )
-    return Line(_route(message_path), _message(message_path) + (f"   ({', '.join(asides)})" if asides else ""), at)
+    aside = f"({', '.join(asides)})" if asides else ""
+    return Line(_route(message_path), _message(message_path), at, kind="deliver", aside=aside)
 
 
 def _describe_local_event(event: Event, step: Step) -> str:

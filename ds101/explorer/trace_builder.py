@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
+from itertools import dropwhile
 from typing import Any
 
 import msgspec
 
 from ds101.canonical import CanonicalValue
+from ds101.draw.text_format import counted
 from ds101.explorer.message_table import Envelope
 from ds101.explorer.schedule import PathStep
 from ds101.explorer.space import Fields, Space
@@ -33,6 +35,14 @@ def trace_of(space: Space, run: Sequence[PathStep]) -> Trace:
     lanes = [name for name in space.names if name in space.nodes or name in callers]
     known = KnownNames(space.nodes, space.names[len(space.nodes) :], tuple(space.types))
     return Trace(builder.events, lanes, timed=False, known=known)
+
+
+def describe_loop(trace: Trace) -> str:
+    """Say how much of a run that ends in a loop can repeat, in the steps that its report numbers."""
+    # The note that marks the loop is the only log line that belongs to no node.
+    loop = dropwhile(lambda event: event.kind != "log" or event.node, trace)
+    steps = sum(event.id in trace.step_numbers for event in loop)
+    return f"The last {counted(steps, 'step')} can repeat forever" if steps else "The end of the run can repeat forever"
 
 
 class _TraceBuilder:

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
+from ds101.checks.plain_steps import rows_of
 from ds101.console import printable
 from ds101.host import Display, notebook_display
 from ds101.labs.report import Report
@@ -158,5 +159,5 @@ def _show_progress(progress: Progress) -> ShowReport:
 
 
 def _count_notes(report: Report) -> int:
-    """Return the number of notes among the steps of the explained failure, where they appear in curly quotes."""
-    return sum("“" in step for step in report.findings[report.first].steps)
+    """Return the number of notes among the steps of the explained failure."""
+    return sum(row.kind == "log" for row in rows_of(report.findings[report.first].steps))

@@ -16,6 +16,7 @@ from ds101.checks.plain_steps import ASIDE_PREFIX
 from ds101.checks.render import VERDICT_SYMBOLS, html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import as_html
+from ds101.draw.row import Row
 from ds101.draw.style import DARK, LIGHT, variables
 from ds101.draw.text_format import counted, duration, join_names, plain, plural, truncate
 from ds101.maelstrom.excerpt import excerpt
@@ -143,7 +144,7 @@ def _presentable(finding: Finding) -> CheckResult:
     """Return a finding's result with its name in the first line, and with all text and the picture bounded."""
     result = finding.result
     prefix = ASIDE_PREFIX if finding.name == "protocol" else ""  # These are lines of output, so they get no numbers.
-    steps = [_line(prefix + step.removeprefix(prefix)) for step in result.steps[:MAX_STEPS]]
+    steps = [_step(step, prefix) for step in result.steps[:MAX_STEPS]]
     if omitted := result.steps[MAX_STEPS:]:
         steps.append(f"… {counted(len(omitted), 'more step')}")
     picture = result.picture if result.verdict is Verdict.BROKEN else None
@@ -195,6 +196,12 @@ def _table(rows: Iterable[Sequence[str]]) -> str:
 
 def _note(text: str) -> str:
     return f'<p class="note">{_html(text)}</p>'
+
+
+def _step(step: str, prefix: str) -> str:
+    """Bound the text of a step, which keeps its kind if it is a `Row`."""
+    text = _line(prefix + step.removeprefix(prefix))
+    return Row(text, **vars(step)) if isinstance(step, Row) else text
 
 
 def _line(text: str) -> str:

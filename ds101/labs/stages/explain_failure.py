@@ -9,7 +9,7 @@ from functools import cache, partial
 from typing import Any
 
 from ds101.checks.result import CheckResult, holds
-from ds101.draw import picture_of, steps_of
+from ds101.draw import picture_of
 from ds101.errors import MessageStorm
 from ds101.explorer.result import Witness
 from ds101.labs.specification import Parts, Property
@@ -17,6 +17,7 @@ from ds101.labs.stages.crash_results import explain_crash
 from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.model_check import ModelCheckStage
+from ds101.labs.stages.pinned_steps import steps_with_sender
 from ds101.labs.stages.simulation import MAX_BYTES, MAX_EVENTS
 from ds101.labs.stages.stage_result import Failure
 from ds101.labs.stages.trial_runner import check_run
@@ -155,11 +156,11 @@ def explain_run(prop: Property, result: CheckResult, trace: Trace, replay: str) 
     """
     result = replace(result, note=result.note or ignored_note(trace))
     trace = _relevant_part(prop, result, trace)
-    trace = trace if len(trace) < FLOOD_EVENTS else Trace(trace[:FLOOD_EVENTS_SHOWN], trace.nodes)
+    trace = trace if len(trace) < FLOOD_EVENTS else trace.with_events(trace[:FLOOD_EVENTS_SHOWN])
     if not trace.timed:
         result = replace(result, headline=OPERATION_TIMES.sub("", result.headline))
     line = f"{prop.title} {replay}"
-    return replace(result, steps=steps_of(trace), draw=cache(picture_of(trace)), replay=line, trace=trace)
+    return replace(result, steps=steps_with_sender(trace), draw=cache(picture_of(trace)), replay=line, trace=trace)
 
 
 def _relevant_part(prop: Property, result: CheckResult, trace: Trace) -> Trace:

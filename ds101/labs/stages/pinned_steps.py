@@ -2,38 +2,53 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING
 
-from ds101.debugger import Debugger
 from ds101.draw import steps_of
+from ds101.draw.failure_summary import SHORT_RUN, final_steps, last_step
 from ds101.trace import Trace
+
+if TYPE_CHECKING:
+    from ds101.debugger import Debugger
 
 # A solution that logs in every handler would otherwise fill megabytes. The debugger has the earlier notes too.
 MAX_NOTED_STEPS = 300
 
 
+def steps_with_sender(shown: Trace) -> tuple[str, ...]:
+    """Summarize the relevant part of a run, together with the step that sent its last message."""
+    return _steps(shown, shown.whole, {})
+
+
 def steps_with_leads(shown: Trace, debugger: Debugger) -> tuple[str, ...]:
-    """Summarize the relevant part of a run, together with the leads and the steps that have the student's notes."""
+    """Summarize the relevant part of a run, together with the leads and the steps that have the student's notes.
+
+    A short run also gets back every step of the student's code that a filter removed.
+    """
     recording = debugger.recording
+    end = last_step(shown)
+    own = [step.event.id for step in recording.steps[:end] if step.lines] if end <= SHORT_RUN else []
     noted = [step.event.id for step in recording.steps if step.has_notes][-MAX_NOTED_STEPS:]
-    remarks = {lead.step.event.id: f"lead {lead.label} (step {lead.step.number})" for lead in debugger.leads}
-    pinned = dict.fromkeys(noted, "") | remarks
-    return steps_of(_with_steps(shown, recording.trace, pinned), pinned=pinned)
+    remarks = {lead.step.event.id: f"lead {lead.label}" for lead in debugger.leads}
+    return _steps(shown, recording.trace, dict.fromkeys(noted, "") | remarks, own)
 
 
 def steps_with_notes(shown: Trace) -> tuple[str, ...]:
     """Summarize a run that was not recorded. Its notes are all kept, because any of them may be the student's."""
     noted = dict.fromkeys(event.cause for event in shown if event.kind == "log" and event.cause)
-    return steps_of(shown, pinned=dict.fromkeys(list(noted)[-MAX_NOTED_STEPS:], "")) if noted else ()
+    return _steps(shown, shown.whole, dict.fromkeys(list(noted)[-MAX_NOTED_STEPS:], "")) if noted else ()
 
 
-def _with_steps(shown: Trace, whole: Trace, triggers: Collection[str]) -> Trace:
-    """Put the steps that these events trigger back into a filtered trace, with their state changes and notes."""
+def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str], restored: Collection[str] = ()) -> tuple[str, ...]:
+    """Summarize a filtered trace after putting steps back. Only the pinned ones bring their state changes and notes."""
+    triggers = {*pinned, *restored, *final_steps(shown)}
     sends = {event.cause for event in whole if event.id in triggers and event.kind == "deliver"}
     kept = {event.id: event for event in shown}  # A filter may have modified the events that it kept.
     for event in whole:
-        if event.id in triggers or event.id in sends or (event.cause in triggers and event.kind in ("change", "log")):
+        if event.id in triggers or event.id in sends or (event.cause in pinned and event.kind in ("change", "log")):
             kept.setdefault(event.id, event)
-    events = [kept[event.id] for event in whole if event.id in kept]
+    events = [kept.pop(event.id) for event in whole if event.id in kept]
+    events += kept.values()  # A filter may also have added events of its own.
     lanes = {*shown.nodes, *(event.node for event in events if event.id in triggers)}
-    return Trace(events, [node for node in whole.nodes if node in lanes], whole.cut, timed=whole.timed)
+    return steps_of(whole.with_events(events, [node for node in whole.nodes if node in lanes]), pinned=pinned)

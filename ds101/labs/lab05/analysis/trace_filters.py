@@ -33,4 +33,4 @@ def _as_plain_message(event: Event) -> Event:
 
 def _with_events(trace: Trace, events: list[Event]) -> Trace:
     lanes = {*NODES, *(event.node for event in events)}
-    return Trace(events, [lane for lane in trace.nodes if lane in lanes], trace.cut, timed=trace.timed)
+    return trace.with_events(events, [lane for lane in trace.nodes if lane in lanes])
