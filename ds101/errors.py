@@ -20,6 +20,7 @@ class CrashKind(StrEnum):
     EXCEPTION = auto()  # Any exception that no other kind covers.
     SLIP = auto()  # An exception that its line explains, such as a misspelled name or a missing argument.
     RESOURCE = auto()  # An `OSError` or a `MemoryError`, which a full disk or a lack of memory can cause.
+    MISSING_MODULE = auto()
     MISTAKE = auto()
     NOT_YET = auto()
     STUCK = auto()
@@ -37,11 +38,11 @@ class Crash:
     Attributes:
         node: The name of the node.
         exception: The name of the exception's class. It is empty if the node could not handle a message at all.
-        message: The text of the exception.
+        message: The text of the exception, or else a description that follows the name of the node.
         location: The file, line and function of the innermost user code that was running, if there was any.
         kind: What went wrong.
         remedy: A sentence that suggests a fix, if one is known.
-        message_type: The type of the message that the node could not handle, if that is what went wrong.
+        subject: The type of the message that the node could not handle, or the module that it could not import.
     """
 
     node: str
@@ -50,7 +51,7 @@ class Crash:
     location: tuple[str, int, str] | None = None
     kind: CrashKind = CrashKind.EXCEPTION
     remedy: str = ""
-    message_type: str = ""
+    subject: str = ""
 
 
 class Ds101Error(Exception):

@@ -13,6 +13,7 @@ from typing import Any, Literal
 import msgspec
 
 from autograder.inside.frames import FrameError
+from ds101.errors import CrashKind
 from ds101.world.effects import Effect
 
 MAX_EFFECTS = 10_000  # per handler run
@@ -124,12 +125,18 @@ Request = Hello | Describe | HandleEvent | State | Show | RandomReply | Call | R
 
 
 class Raised(Frame, tag=True):
-    """An exception: the names of its class and base classes, its message, and its location in the student's code."""
+    """An exception: the names of its class and base classes, its message, and its location in the student's code.
+
+    The other fields are those of a `Crash`.
+    """
 
     class_names: tuple[str, ...]
     message: str
     module: str
     location: tuple[str, int, str] | None
+    kind: CrashKind = CrashKind.EXCEPTION
+    remedy: str = ""
+    subject: str = ""
 
 
 class PartDescription(msgspec.Struct):

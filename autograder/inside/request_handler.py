@@ -26,6 +26,7 @@ from autograder.inside.protocol import (
     unpack,
 )
 from autograder.inside.solution import Solution, describe_load_error
+from ds101.errors import CrashKind
 
 
 class RequestHandler:
@@ -63,7 +64,7 @@ class RequestHandler:
         frame = pack(reply)
         if len(frame) > MAX_FRAME_BYTES:
             message = f"One step produced more than {MAX_FRAME_BYTES >> 20} MiB of data."
-            frame = pack(Raised(("Mistake",), message, "ds101.errors", None))
+            frame = pack(Raised(("Mistake",), message, "ds101.errors", None, CrashKind.MISTAKE))
         self.connection.sendall(frame)
 
     def _handle(self, request: Request) -> Reply:

@@ -15,10 +15,10 @@ from autograder.inside.protocol import EventType, PartDescription, Parts, Raised
 from ds101.canonical.binary import names
 from ds101.model.code_transfer import KnownReferences, assuming_unchanged_code, is_sentinel, walk
 from ds101.model.constants import Constants
+from ds101.model.crashes import crash_of
 from ds101.model.messages import TypeRegistry, fields_of
 from ds101.model.module_names import is_local
 from ds101.model.node import Node, handler_for, on
-from ds101.model.source_location import is_user_code, user_frames
 from ds101.model.type_discovery import discover_types
 
 MAX_MESSAGE_LENGTH = 2_000  # characters
@@ -100,10 +100,12 @@ class Solution:
 
     def raised(self, error: BaseException) -> Raised:
         """Convert an exception to a reply, with its location in the student's cell."""
-        frames = [location for location in user_frames(error) if is_user_code(location[0])]
-        location = (self.sources.get(frames[-1][0], frames[-1][0]), *frames[-1][1:]) if frames else None
-        kinds = tuple(kind.__name__ for kind in type(error).__mro__)
-        return Raised(kinds, self.relabel(_message_of(error)), type(error).__module__, location)
+        raised = _reply_for(error)
+        raised.message = self.relabel(raised.message)
+        if raised.location is not None:
+            file, line, function = raised.location
+            raised.location = (self.sources.get(file, file), line, function)
+        return raised
 
     def relabel(self, text: str) -> str:
         """Replace the file names in a message with the labels of their cells."""
@@ -125,14 +127,13 @@ def _nearest_course_type(event: type[Any]) -> type[Any]:
 
 def describe_load_error(error: BaseException) -> Raised:
     """Convert an exception that was raised while loading a solution to a reply."""
-    return Raised(
-        tuple(kind.__name__ for kind in type(error).__mro__), _message_of(error), type(error).__module__, None
-    )
+    raised = _reply_for(error)
+    raised.location = None  # The labels of the cells are not known yet.
+    return raised
 
 
-def _message_of(error: BaseException) -> str:
-    """Return an exception's message, truncated. A student's exception class may have a broken `__str__`."""
-    try:
-        return str(error)[:MAX_MESSAGE_LENGTH]
-    except Exception:
-        return "(the error message could not be displayed)"
+def _reply_for(error: BaseException) -> Raised:
+    crash = crash_of("", error)
+    class_names = tuple(kind.__name__ for kind in type(error).__mro__)
+    message = crash.message[:MAX_MESSAGE_LENGTH]
+    return Raised(class_names, message, type(error).__module__, crash.location, crash.kind, crash.remedy, crash.subject)

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from autograder.inside.protocol import Raised
 from autograder.judge.untrusted_text import printable, trusted_location
-from ds101.errors import Ds101Error
-from ds101.model.source_location import SourceLocation
+from ds101.errors import CrashKind, Ds101Error
+from ds101.model.crashes import RelayedError
 from ds101.world.watchdog import HandlerStuck
 
 MAX_NAME = 80  # characters
+# Only the judge can know that a sandbox was lost or that the lab has a bug, and either would excuse the solution.
+SANDBOX_KINDS = frozenset(CrashKind) - {CrashKind.SANDBOX_LOST, CrashKind.LAB_BUG}
 
 
 class SandboxLost(Ds101Error, RuntimeError):
     """A sandbox could not be started or reached."""
+
+    crash_kind = CrashKind.SANDBOX_LOST
 
 
 class SandboxExited(Ds101Error):
@@ -25,10 +27,8 @@ class ProtocolError(Ds101Error):
     """A sandbox sent something that is not a valid reply."""
 
 
-class RemoteError(Exception):
+class RemoteError(RelayedError):
     """The base class for errors that were raised in a sandbox."""
-
-    __ds101_places__: Sequence[SourceLocation] = ()
 
 
 def to_local_error(raised: Raised) -> RemoteError:
@@ -38,6 +38,9 @@ def to_local_error(raised: Raised) -> RemoteError:
     error = error_type(printable(raised.message))
     location = trusted_location(raised.location)
     error.__ds101_places__ = [location] if location else []
+    error.crash_kind = raised.kind if raised.kind in SANDBOX_KINDS else CrashKind.EXCEPTION
+    error.remedy = printable(raised.remedy)
+    error.subject = printable(raised.subject[:MAX_NAME])
     return error
 
 

@@ -12,12 +12,12 @@ from autograder.inside.protocol import Returned as ReturnedInside
 from autograder.inside.protocol import Run
 from autograder.judge.connection import HANDLER_TIMEOUT, STARTUP_TIMEOUT, Connection, socket_path
 from autograder.judge.connection_cache import connect_for_calls
-from autograder.judge.errors import HandlerStuck, ProtocolError, SandboxExited, SandboxLost
+from autograder.judge.errors import HandlerStuck, ProtocolError, SandboxExited, SandboxLost, to_local_error
 from autograder.judge.untrusted_text import MAX_KINDS, printable, trusted_location
 from autograder.judge.values import decode_plain
 from ds101.errors import NodeError, Timeout
 from ds101.labs.isolated_call import Died, Outcome, Raised, Returned, TimedOut
-from ds101.world.pending_errors import format_crash
+from ds101.model.crashes import crash_of, node_error
 
 DEFAULT_SANDBOX = "solo"  # the name of the sandbox for parts that are not nodes
 POLL_INTERVAL = 0.005  # seconds between checks for whether a process has exited
@@ -118,9 +118,7 @@ class SandboxedProcess:
             self.exit_code = KILLED
             return KILLED
         if isinstance(reply, RaisedInside):
-            raised = to_outcome(reply)
-            locations = [raised.place] if raised.place else []
-            raise NodeError(f"{self.name} {format_crash(raised.kinds[0], raised.message, locations)}")
+            raise node_error(crash_of(self.name, to_local_error(reply)))
         self.exit_code = 0
         return 0
 

@@ -32,7 +32,7 @@ from autograder.judge.incarnation import Incarnation, SimulatedIncarnation
 from autograder.judge.untrusted_text import printable
 from autograder.judge.values import Opaque, decode_plain, opaque
 from ds101.errors import Mistake
-from ds101.explorer.recording_context import NondeterminismError, RecordingContext
+from ds101.explorer.recording_context import ClockOrDrawError, RecordingContext
 from ds101.model.messages import body_of
 from ds101.model.node import Node, on
 from ds101.processes.launcher import preload
@@ -168,7 +168,7 @@ def _from_state(node: SandboxedNode, context: RecordingContext, event: str, body
             raise ProtocolError(f"the sandboxed process reported an invalid choice among {options:,} options")
         context.choose(options)
     if done.nondeterminism:
-        raise NondeterminismError(printable(done.nondeterminism))
+        raise ClockOrDrawError(printable(done.nondeterminism))
     apply_effects(node, node._types, done.effects)
     if done.attributes is not None:
         quota.take(len(done.attributes.state))

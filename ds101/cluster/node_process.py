@@ -14,6 +14,7 @@ import random
 import signal
 import sys
 from collections.abc import Callable
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import cloudpickle
@@ -27,13 +28,13 @@ from ds101.cluster.journal import Journal
 from ds101.cluster.outbound import OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
 from ds101.cluster.timers import Timers
-from ds101.errors import Mistake
+from ds101.errors import Crash, CrashKind, Mistake
 from ds101.model.code_transfer import walk
 from ds101.model.constants import Constants
+from ds101.model.crashes import crash_of
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, TypeRegistry, decode_body, encode
 from ds101.model.node import Node, handler_for, new_node
-from ds101.model.source_location import user_frames
 from ds101.model.storage import Storage
 from ds101.processes.event_loop import PreciseEventLoop
 from ds101.world.clock import Clock
@@ -184,18 +185,19 @@ class NodeProcess(LiveContext):
     # Invalid messages are the sender's fault, so the node keeps running.
 
     def _reject_unhandled(self, envelope: Envelope, connection: InboundConnection) -> None:
-        text = f"{self.id} got a {envelope.type} from {envelope.src}. {no_handler(self.node_class, envelope.type)}"
-        self._reject(envelope, connection, "no handler", text)
+        self._dropped(envelope, "no handler")
+        problem = f"got a {envelope.type} from {envelope.src}. {no_handler(self.node_class, envelope.type)}"
+        self._reject(envelope, connection, CrashKind.NO_HANDLER, problem)
 
     def _reject_malformed(self, envelope: Envelope, connection: InboundConnection, error: DecodeError) -> None:
-        text = f"{self.id} cannot decode a message from {envelope.src}. {error}."
-        self._reject(envelope, connection, "malformed", text)
+        self._dropped(envelope, "malformed")
+        problem = f"cannot decode a message from {envelope.src}. {error}."
+        self._reject(envelope, connection, CrashKind.ILL_TYPED, problem)
 
-    def _reject(self, envelope: Envelope, connection: InboundConnection, reason: str, explanation: str) -> None:
-        self._dropped(envelope, reason)
-        connection.send_error(explanation)
+    def _reject(self, envelope: Envelope, connection: InboundConnection, kind: CrashKind, problem: str) -> None:
+        connection.send_error(f"{self.id} {problem}")
         if not envelope.src.startswith("raw-"):
-            self.channel.send("unhandled", explanation)
+            self.channel.send("unhandled", Crash(self.id, "", problem, kind=kind, subject=envelope.type))
 
     def _relay(self, envelope: Envelope, line: bytes) -> None:
         """Forward another node's reply to a plain socket that is connected to this node."""
@@ -253,14 +255,14 @@ class NodeProcess(LiveContext):
         self._die()
 
     def crash_from_exception(self, error: BaseException) -> None:
-        kind, message = type(error).__name__, str(error)
-        if kind == "BdbQuit":  # The handler started a debugger, which quit because a node has no standard input.
-            message = NO_DEBUGGER
-        self.recorder.record("error", self.cause, detail=f"{kind}: {message}")
-        self.recorder.record("crash", self.cause, detail=f"an exception: {kind}")
+        crash = crash_of(self.id, error)
+        if type(error).__module__ == "bdb":  # A debugger has quit, because a node has no standard input.
+            crash = replace(crash, message=NO_DEBUGGER)
+        self.recorder.record("error", self.cause, detail=f"{crash.exception}: {crash.message}")
+        self.recorder.record("crash", self.cause, detail=f"an exception: {crash.exception}")
         self.recorder.flush()  # The crash must be in the trace before the user sees the error.
         starting = self.waiting is not None
-        self.channel.send("error", kind, message, user_frames(error), self.sender, starting)
+        self.channel.send("error", crash, self.sender, starting)
         self._die()
 
     def _dropped(self, envelope: Envelope, reason: str) -> None:

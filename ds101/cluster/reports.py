@@ -6,12 +6,14 @@ import asyncio
 from contextlib import suppress
 from typing import Any
 
+import msgspec
+
 from ds101.cluster.members import Member
 from ds101.cluster.state import ClusterState
-from ds101.errors import NodeError
+from ds101.errors import Crash
+from ds101.model.crashes import node_error
 from ds101.processes.process import KILLED
 from ds101.world.faults import CrashPoint
-from ds101.world.pending_errors import format_crash
 
 LAST_REPORTS_TIMEOUT = 0.2  # seconds to wait for the remaining reports of a process that has exited
 
@@ -30,22 +32,19 @@ class Reports:
     def _on_trace(self, member: Member, count: int, discarded: int, packed: bytes) -> None:
         self._cluster.collector.add_batch(member.id, count, discarded, packed)
 
-    def _on_error(self, member: Member, kind: str, text: str, frames: list[Any], sender: str, starting: bool) -> None:
-        self._on_failure(member, format_crash(kind, text, frames), sender, starting)
-
-    def _on_failure(self, member: Member, description: str, sender: str, starting: bool) -> None:
+    def _on_error(self, member: Member, crash: dict[str, Any], sender: str, starting: bool) -> None:
         clients, pending_errors = self._cluster.clients, self._cluster.pending_errors
-        member.error = NodeError(f"{member.id} {description}")
+        member.error = error = node_error(msgspec.convert(crash, Crash))
         awaited, raised_by_launch = clients.is_waiting(sender), starting and not member.started
         if not awaited and not raised_by_launch:
             # Add the error first, so that it is available to any thread that sees the node as crashed.
-            pending_errors.add(member.id, description)
+            pending_errors.add(error, crashed=member.id)
         self.mark_dead(member)
-        if not clients.fail(sender, member.error) and awaited:
-            pending_errors.add(member.id, description)  # The caller stopped waiting in the meantime.
+        if not clients.fail(sender, error) and awaited:
+            pending_errors.add(error, crashed=member.id)  # The caller stopped waiting in the meantime.
 
-    def _on_unhandled(self, _: Member, explanation: str) -> None:
-        self._cluster.pending_errors.add("", explanation)
+    def _on_unhandled(self, _: Member, crash: dict[str, Any]) -> None:
+        self._cluster.pending_errors.add(node_error(msgspec.convert(crash, Crash)))
 
     def _on_targeted_drop(self, _: Member, type_name: str, src: str, dst: str) -> None:
         self._cluster.message_dropped(type_name, src, dst)
@@ -73,7 +72,7 @@ class Reports:
             self.unexpected_exits.append(name)
         error = member.process.error
         if error is not None and member.started:
-            cluster.pending_errors.add(name, str(error).removeprefix(f"{name} "))
+            cluster.pending_errors.add(error, crashed=name)
         cluster.record("crash", name, detail="SIGKILL" if code == KILLED else f"exit code {code}")
         member.error = member.error or error
         self.mark_dead(member)

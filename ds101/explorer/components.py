@@ -142,7 +142,7 @@ class NodeComponent(Component):
 
     def _handle(self, kind: StepKind, local: int, event: Event, *costs: str) -> Iterator[Move]:
         for outcome in self.table.outcomes(local, event):
-            step = Step(kind, self.position, event, outcome.choices, outcome.point, outcome.error)
+            step = Step(kind, self.position, event, outcome.choices, outcome.point, outcome.error, outcome.crash)
             if outcome.error or outcome.sends or outcome.after != local or self.space.idle_steps:
                 yield self._move(step, local, outcome, *costs)
             else:

@@ -7,6 +7,7 @@ from dataclasses import fields
 from typing import Any
 
 from ds101.draw.text_format import counted
+from ds101.errors import CrashKind
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.evidence import Evidence, evidence_of
 from ds101.explorer.limits import Limits, state_limit_reason
@@ -20,6 +21,7 @@ from ds101.explorer.search_config import SearchConfig
 from ds101.explorer.space import State, StateFeatures
 from ds101.explorer.symmetry import Symmetry, group_of
 from ds101.explorer.symmetry_check import HandlerCheck
+from ds101.explorer.trace_builder import describe_loop
 from ds101.explorer.view import StateReader
 from ds101.verdict import Verdict
 
@@ -78,7 +80,7 @@ class SearchDriver:
         if not search.is_done and len(search.seen) < limits.states:
             walk = run_random_walks(self.space, self.predicates, list(self.initial_states), limits, limits.depth)
             search.resume(limits, limits.states, limits.depth if walk is None else _steps_of(walk))
-        elif search.stopped == state_limit_reason(STATES_BEFORE_WALKS):
+        elif search.is_at_state_limit:
             search.stopped = state_limit_reason(limits.states)  # The first phase went past both limits at once.
         if search.has_found_all:
             search.stopped = ""  # A witness for each goal is all that was asked for, so no limit matters.
@@ -109,7 +111,7 @@ class SearchDriver:
         marked = [*path, (loop[0][0], LOOP, loop[0][0]), *loop] if loop else path
         schedule = f"{self.initial_states[initial]} {format_schedule(self.space, marked)}".strip()
         witness = self.config.build_witness(predicate.name, predicate.sentence, schedule)
-        ending = f"The last {counted(len(loop), 'step')} can repeat forever" if loop else "The run ends"
+        ending = describe_loop(witness.trace) if loop else "The run ends"
         return Violation(
             **{field.name: getattr(witness, field.name) for field in fields(Witness)},
             why=f"{ending}, and this property never becomes true: {predicate.title}",
@@ -139,13 +141,16 @@ class SearchDriver:
             replay_line=witness.replay_line,
             rerun=witness.rerun,
             error=witness.error,
+            crash=witness.crash,
+            is_explained=bool(broken.why),
         )
 
     def _describe(self, broken: Failure) -> tuple[Any, str]:
         if broken.predicate is not None:
             return "invariant", broken.why or f'the invariant "{broken.predicate.title}" does not hold'
         assert broken.step is not None
-        kind = "died" if broken.why.startswith("crashed with ") else "unhandled"
+        assert broken.step.crash is not None
+        kind = "unhandled" if broken.step.crash.kind is CrashKind.NO_HANDLER else "died"
         return kind, f"{self.space.names[broken.step.position]} {broken.why}"
 
     def _schedule(self, initial: State, path: Sequence[State], broken: Failure | None = None) -> str:
@@ -197,7 +202,11 @@ class SearchDriver:
             reached=self._reached(),
             missed=missed,
             evidence=evidence,
+            needs_clock_or_draw=violation is None and self._needs_clock_or_draw(),
         )
+
+    def _needs_clock_or_draw(self) -> bool:
+        return next((table.needs_clock_or_draw for table in self.space.tables if table.unsupported), False)
 
     def _inconclusive_reason(self) -> str:
         """Return the reason that the search is inconclusive, or an empty string if it is not."""

@@ -18,7 +18,7 @@ from ds101.model.storage import Storage
 from ds101.world.effects import OutgoingMessage, Printed, Saved, TimerRequest
 from ds101.world.handler_run import NodeContext
 
-__all__ = ["CapturedStdout", "NondeterminismError", "RecordingContext", "ScriptedRandom"]
+__all__ = ["CapturedStdout", "ClockOrDrawError", "NondeterminismError", "RecordingContext", "ScriptedRandom"]
 
 
 class NondeterminismError(BaseException):
@@ -27,6 +27,10 @@ class NondeterminismError(BaseException):
     A handler could catch this exception to detect the model checker, and then misbehave only in the other runtimes.
     To prevent that, `RecordingContext.check` raises it again after the handler returns.
     """
+
+
+class ClockOrDrawError(NondeterminismError):
+    """A handler read its clock or made a draw with too many outcomes. The other runtimes allow both."""
 
 
 class RecordingContext(NodeContext):
@@ -57,12 +61,12 @@ class RecordingContext(NodeContext):
     def refuse(self, reason: str) -> NondeterminismError:
         """Record that the handler did something unsupported, and return the error to raise."""
         self.unsupported = self.unsupported or reason
-        return NondeterminismError(reason)
+        return ClockOrDrawError(reason)
 
     def check(self) -> None:
         """Raise the error from `refuse` again, in case the handler caught it."""
         if self.unsupported:
-            raise NondeterminismError(self.unsupported)
+            raise ClockOrDrawError(self.unsupported)
 
     def now(self) -> float:
         raise self.refuse(f"{current_user_line()} calls now(), but the model checker has no clock. Use timers instead.")

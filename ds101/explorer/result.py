@@ -7,20 +7,23 @@ from dataclasses import dataclass, field
 from html import escape
 from typing import TYPE_CHECKING, Any, Literal
 
-from ds101.checks.plain_steps import ASIDE_PREFIX, SUMMARY_PREFIXES
 from ds101.checks.render import html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import picture_of, steps_of
+from ds101.draw.row import SUMMARY
 from ds101.draw.text_format import counted
-from ds101.errors import Inconclusive, Mistake
+from ds101.errors import Crash, Inconclusive, Mistake
 from ds101.explorer.evidence import Evidence
-from ds101.explorer.trace_builder import LOOP_NOTE
 from ds101.explorer.view import View
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 
 if TYPE_CHECKING:
     from ds101.debugger import Debugger
+
+
+def _length(trace: Trace) -> str:
+    return counted(len(trace.step_numbers), "step")
 
 
 @dataclass(frozen=True)
@@ -32,7 +35,8 @@ class Witness:
     Attributes:
         name: The name of the goal or property.
         sentence: The statement of the goal or property, taken from its docstring.
-        steps: The number of steps after all nodes have started.
+        steps: The number of transitions after all nodes have started, including faults and the clients' actions.
+            Reports count the executions of handlers instead, as the debugger does.
         schedule: The run as one line of text.
         trace: The events of the run. Their timestamps indicate only their order.
         view: The final state.
@@ -41,6 +45,7 @@ class Witness:
         replay_line: A function that returns the report's version of that call, which can be pasted into a new cell.
         rerun: A function that repeats the run and returns its trace.
         error: A description of the first step in which a node raised an exception or had no handler, if any.
+        crash: The facts that `error` describes.
     """
 
     name: str
@@ -53,6 +58,7 @@ class Witness:
     replay_line: Callable[[], str] | None = field(default=None, repr=False, compare=False, kw_only=True)
     rerun: Callable[[], Trace] | None = field(default=None, repr=False, compare=False, kw_only=True)
     error: str = field(default="", repr=False, compare=False, kw_only=True)
+    crash: Crash | None = field(default=None, repr=False, compare=False, kw_only=True)
 
     def answer(self) -> CheckResult:
         """Return the run as a `CheckResult`, with the statement, the steps, a diagram and the replay call."""
@@ -61,21 +67,11 @@ class Witness:
     def _report_fields(self) -> dict[str, Any]:
         return {
             "sentence": self.sentence or self.name,
-            "steps": self._rows(),
+            "steps": steps_of(self.trace),
             "draw": picture_of(self.trace),
             "replay": self.replay_line() if self.replay_line else self.again,
             "trace": self.trace,
         }
-
-    def _rows(self) -> tuple[str, ...]:
-        """Return the rows of the report. A node's undelivered message and the start of a loop are not steps."""
-        clients = {event.node for event in self.trace if event.kind == "invoke"}
-        return tuple(
-            ASIDE_PREFIX + row.strip()
-            if LOOP_NOTE in row or ("(still on its way)" in row and row.split()[0] not in clients)
-            else row
-            for row in steps_of(self.trace)
-        )
 
     def debug(self) -> Debugger:
         """Repeat the run, and return a debugger that steps through it. Display it in a notebook, or `save` it.
@@ -100,7 +96,7 @@ class Witness:
         return self.text()
 
     def __repr__(self) -> str:
-        return f"<{self.name}, after {counted(self.steps, 'step')}: {self.schedule}>"
+        return f"<{self.name}, after {_length(self.trace)}: {self.schedule}>"
 
     def _repr_mimebundle_(self, **_: Any) -> dict[str, str]:
         return {"text/html": html_of(self.answer()), "text/plain": repr(self)}
@@ -131,12 +127,14 @@ class Violation(Witness):
             property.
         shortest: False if the search could not rule out a shorter counterexample.
         hint: The property's hint, if it has one.
+        is_explained: False if `why` only says that the invariant does not hold.
     """
 
     why: str
     kind: Literal["invariant", "died", "unhandled", "eventually"]
     shortest: bool
     hint: str = ""
+    is_explained: bool = field(default=True, compare=False, kw_only=True)
 
     def answer(self) -> CheckResult:
         """Return the violation as a `CheckResult`, with the property that failed and the steps that led there."""
@@ -148,19 +146,14 @@ class Violation(Witness):
         return f"{self.why.rstrip('.')}.{statement}"
 
     def _headline(self) -> str:
-        # A row can cover two steps of the search, such as a crash and a restart, so count what the reader sees.
-        rows = self._rows()
-        if any(row.startswith(SUMMARY_PREFIXES) for row in rows):
-            steps = f"{counted(self.steps, 'step')} (abridged below)"
-        else:
-            steps = counted(sum(not row.startswith(ASIDE_PREFIX) for row in rows), "step")
+        is_abridged = any(row.kind == SUMMARY for row in steps_of(self.trace))
+        steps = f"{_length(self.trace)} (abridged below)" if is_abridged else _length(self.trace)
         length = (
             f"The shortest counterexample has {steps}."
             if self.shortest
             else f"This counterexample has {steps}, but there may be a shorter one."
         )
-        repeats_statement = self.kind == "invariant" and self.why.endswith(" does not hold")
-        return length if repeats_statement else f"{self.why[0].upper()}{self.why[1:].rstrip('.')}. {length}"
+        return f"{self.why[0].upper()}{self.why[1:].rstrip('.')}. {length}" if self.is_explained else length
 
 
 @dataclass(frozen=True)
@@ -185,6 +178,7 @@ class Exploration:
         reached: A witness for each goal that was reached, by name.
         missed: The names of the goals that were not reached.
         evidence: What the search exercised, and which budgets cut its runs short.
+        needs_clock_or_draw: True if `why` is that a handler read its clock or made a draw with too many outcomes.
     """
 
     verdict: Verdict
@@ -200,6 +194,7 @@ class Exploration:
     reached: Mapping[str, Witness] = field(default_factory=dict)
     missed: tuple[str, ...] = ()
     evidence: Evidence = field(default_factory=Evidence)
+    needs_clock_or_draw: bool = field(default=False, kw_only=True)
 
     def __bool__(self) -> bool:
         if self.verdict is Verdict.INCONCLUSIVE:
@@ -225,7 +220,7 @@ class Exploration:
         searched = f"{counted(self.states, 'state')}, {counted(self.depth, 'step')} deep"
         if self.violation is not None:
             bound = "" if self.violation.shortest else "at most "
-            return f"{self.violation.why}, after {bound}{counted(self.violation.steps, 'step')}; {self.states:,} states"
+            return f"{self.violation.why}, after {bound}{_length(self.violation.trace)}; {self.states:,} states"
         if self.why:
             return f"{searched}; {self.why}"
         pruned = f", {self.pruned:,} of them pruned" if self.pruned else ""
@@ -241,5 +236,5 @@ class Exploration:
         bundle = {"text/plain": repr(self)}
         if self.violation is not None:
             summary = f"Exploration({self.verdict.value}: {self.violation.why}; {self.states:,} states)"
-            bundle["text/html"] = f"<p>{escape(summary)}</p>{html_of(self.violation.answer())}"
+            bundle["text/html"] = f'<p class="ds101-search">{escape(summary)}</p>{html_of(self.violation.answer())}'
         return bundle

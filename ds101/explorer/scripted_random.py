@@ -13,7 +13,6 @@ from ds101.model.source_location import current_user_line
 # Neither limit applies to `choice`, whose options the user has listed explicitly.
 MAX_OUTCOMES = 128  # Per draw.
 MAX_COMBINATIONS = 1_000  # Per handler run. This also ends a loop that redraws until it gets the value it wants.
-RANDOM_DRAW = "draws at random"  # This phrase identifies a search that a draw made inconclusive.
 
 
 class Chooser(Protocol):
@@ -90,6 +89,6 @@ class ScriptedRandom(NodeRandom):
 
     def _refuse(self, how: str) -> BaseException:
         return self.context.refuse(
-            f"{current_user_line()} {RANDOM_DRAW} {how}, and the model checker must try every outcome. "
+            f"{current_user_line()} draws at random {how}, and the model checker must try every outcome. "
             "Draw from a few values with choice or randrange, and use set_timer(..., after=(low, high)) for delays."
         )

@@ -75,6 +75,7 @@ class Search:
         self.reached: dict[str, State] = {}  # The first state that satisfies each goal.
         self.has_found_all = False  # True once all goals are reached, if there are no invariants.
         self.stopped = ""  # The reason, if the search stopped early.
+        self.is_at_state_limit = False  # Whether that reason is the limit on states.
         self.seen: dict[State, State | None] = {}
         for first in map(self._representative, initial_states):
             if first not in self.seen:
@@ -99,6 +100,7 @@ class Search:
         If the search stops because it has found `states` states, it still checks all of them.
         """
         self.stopped, self.max_states = "", states
+        self.is_at_state_limit = False
         # The states on the frontier are about to be visited again, and must not count twice.
         self.pruned -= self._pruned_in_frontier
         self.undecided -= self._undecided_in_frontier
@@ -130,7 +132,8 @@ class Search:
 
     def _search_level(self, limits: Limits, expand: bool) -> None:
         while self.cursor < len(self.level) and not self.is_done:
-            if len(self.seen) >= self.max_states:
+            self.is_at_state_limit = len(self.seen) >= self.max_states
+            if self.is_at_state_limit:
                 self.stopped = state_limit_reason(self.max_states)
             else:
                 self.stopped = limits.reached(self.seen, self.depth, self.space.determinism.runs)

@@ -17,6 +17,7 @@ from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_sche
 from ds101.explorer.space import Space, State, StateFeatures
 from ds101.explorer.trace_builder import trace_of
 from ds101.explorer.view import StateReader, View
+from ds101.model.crashes import node_error
 from ds101.model.node import Node
 from ds101.replay_line import replay_line
 from ds101.trace import Trace
@@ -76,8 +77,20 @@ class SearchConfig:
         line = partial(self._replay_line, schedule)
         steps = len(run) - uncounted
         again, rerun = self._call(schedule), partial(self._rerun, schedule)
-        error = next((f"{space.names[step.position]} {step.error}" for _, step, _ in run if step.error), "")
-        return Witness(name, statement, steps, schedule, trace, view, again, replay_line=line, rerun=rerun, error=error)
+        crash = next((step.crash for _, step, _ in run if step.crash), None)
+        return Witness(
+            name,
+            statement,
+            steps,
+            schedule,
+            trace,
+            view,
+            again,
+            replay_line=line,
+            rerun=rerun,
+            error=str(node_error(crash)) if crash else "",
+            crash=crash,
+        )
 
     def _follow(self, schedule: str) -> tuple[Space, list[PathStep]]:
         all_features = StateFeatures(sent=True, history=True, order=True, idle=self.network != "set")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from ds101.errors import Crash
 from ds101.explorer.transitions import Event
 
 StepKind = Literal[
@@ -27,7 +28,7 @@ class Step(NamedTuple):
     """A description of one transition.
 
     `position` identifies the node or client, and is -1 for a partition or heal, whose `event` is the index of the
-    partition. `choices`, `point` and `error` come from the `LocalTransition`.
+    partition. `choices`, `point`, `error` and `crash` come from the `LocalTransition`.
     """
 
     kind: StepKind
@@ -36,6 +37,7 @@ class Step(NamedTuple):
     choices: tuple[int, ...] = ()
     point: int | None = None
     error: str = ""
+    crash: Crash | None = None
 
 
 class Move(NamedTuple):

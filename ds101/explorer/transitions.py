@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext, redirect_stdout
+from dataclasses import replace
 from functools import partial
 from typing import Any, Literal, NamedTuple
 
@@ -16,12 +17,19 @@ import msgspec
 
 from ds101.canonical import CanonicalValue, Codec
 from ds101.canonical.set_history import Reordering
-from ds101.errors import HandlerTimeout, Mistake
+from ds101.errors import Crash, CrashKind, HandlerTimeout, Mistake
 from ds101.explorer.determinism import DeterminismCheck
 from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.explorer.message_table import MessageTable
-from ds101.explorer.recording_context import CapturedStdout, NondeterminismError, RecordingContext, ScriptedRandom
+from ds101.explorer.recording_context import (
+    CapturedStdout,
+    ClockOrDrawError,
+    NondeterminismError,
+    RecordingContext,
+    ScriptedRandom,
+)
 from ds101.explorer.timer_order import Timers, after_handler, without
+from ds101.model.crashes import crash_of, describe_crash, with_location
 from ds101.model.messages import TypeRegistry, decode_body
 from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_for, new_node, start_node
 from ds101.model.pickler import dumps
@@ -30,7 +38,6 @@ from ds101.model.stable_text import without_addresses
 from ds101.model.state import sets_within
 from ds101.world.effects import Saved, TimerKey, no_handler
 from ds101.world.handler_run import current_handler
-from ds101.world.pending_errors import format_crash, with_location
 from ds101.world.step_observer import run_observed, step_observer
 from ds101.world.watchdog import OutOfTime
 
@@ -57,6 +64,7 @@ class LocalTransition(NamedTuple):
         choices: The index of the option taken at each random choice.
         point: If not None, the node crashes after this many of its storage writes and sends.
         error: A description of the failure, if the handler raised an exception or does not exist.
+        crash: The facts that `error` describes.
     """
 
     after: int
@@ -64,6 +72,7 @@ class LocalTransition(NamedTuple):
     choices: tuple[int, ...]
     point: int | None = None
     error: str = ""
+    crash: Crash | None = None
 
 
 class Run(NamedTuple):
@@ -74,12 +83,18 @@ class Run(NamedTuple):
     raised: BaseException | None
 
     @property
+    def crash(self) -> Crash | None:
+        """The facts about the exception that crashed the node, if there was one."""
+        if self.raised is None:
+            return None
+        crash = crash_of(self.scene.id, self.raised)
+        return replace(crash, message=without_addresses(crash.message))
+
+    @property
     def error(self) -> str:
         """A description of the exception that crashed the node, or an empty string."""
-        raised = self.raised
-        if raised is None:
-            return ""
-        return format_crash(type(raised).__name__, without_addresses(str(raised)), user_frames(raised))
+        crash = self.crash
+        return "" if crash is None else describe_crash(crash)
 
 
 NEW = Local("new", ("d",), (), ())
@@ -105,6 +120,7 @@ class TransitionTable:
         self.position = mail.positions[name]
         self.check_outcomes: Callable[[TransitionTable, int, Event, Sequence[LocalTransition]], None] | None = None
         self.unsupported: list[str] = []  # The reasons that some handler runs could not be explored.
+        self.needs_clock_or_draw = False  # Whether the first of those reasons is a `ClockOrDrawError`.
         self.down: set[int] = set()  # The ids of the local states in which the node has crashed.
         self._ids: dict[Local, int] = {}
         self._known: dict[tuple[int, Event], tuple[LocalTransition, ...]] = {}
@@ -153,7 +169,8 @@ class TransitionTable:
         if self.handler(event) is None:
             envelope = self.messages.envelopes[int(event)]  # type: ignore[arg-type]  # Timers are checked when set.
             error = f"got a {envelope.type} from {envelope.src}. {no_handler(self.node_class, envelope.type)}"
-            yield LocalTransition(local, (), (), None, error)
+            crash = Crash(self.name, "", error, kind=CrashKind.NO_HANDLER, subject=envelope.type)
+            yield LocalTransition(local, (), (), None, error, crash)
             return
         for run, choices in self._checked_runs(local, event):
             yield from self._transitions(local, event, run, choices)
@@ -166,6 +183,8 @@ class TransitionTable:
             try:
                 run = run_script(script)
             except NondeterminismError as reason:
+                if not self.unsupported:
+                    self.needs_clock_or_draw = isinstance(reason, ClockOrDrawError)
                 self._note_unsupported(str(reason))
                 continue
             choices = (*script, *(0 for _ in run.scene.options[len(script) :]))
@@ -349,7 +368,7 @@ class TransitionTable:
         """Yield the outcome of a complete run, followed by the outcome of a crash at each point within it."""
         context, before = run.scene, self.locals[local]
         if run.raised is not None:
-            yield LocalTransition(local, (), choices, None, run.error)
+            yield LocalTransition(local, (), choices, None, run.error, run.crash)
             return
         saves, sends = context.saves(), self._envelopes(context)
         timers = without(before.timers, event) if isinstance(event, TimerKey) else before.timers

@@ -13,7 +13,7 @@ from typing import Any
 
 from ds101.cluster.commands import Commands
 from ds101.cluster.frames import Envelope
-from ds101.errors import LaunchError
+from ds101.errors import Crash, LaunchError
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.error_log import append_to_log, describe_log, log_path
 from ds101.maelstrom.monitor import Monitor
@@ -211,8 +211,8 @@ class ProgramProcess(TranslatingProcess):
         self.recorder.record("crash", self.cause, detail="the program failed")
         self.recorder.flush()
         callers = [request.address for request in self.open_requests.values() if is_client(request.address)]
-        description = f"{problem}\n{describe_log(self._log)}"
-        self.channel.send("failure", description, callers[-1] if callers else "", bool(self._setup))
+        crash = Crash(self.id, "", f"{problem}\n{describe_log(self._log)}")
+        self.channel.send("error", crash, callers[-1] if callers else "", bool(self._setup))
         self._die()
 
 

@@ -4,7 +4,7 @@
 - messages.py          `Message` and `Timer`
 - storage.py           durable storage, which survives a crash
 - state.py             the values that a node's attributes may hold
-- stable_text.py       a repr that is the same in every process
+- stable_text.py       the text of a value in traces and in the debugger
 - constants.py         the globals and class attributes that a node must not change
 - frozen.py            read-only lists, dicts and sets
 - node_validation.py   checks that run when a node class is defined
@@ -24,4 +24,6 @@
 - module_names.py      makes the user's definitions importable in another process
 - pickler.py           the pickler for code transfer and storage
 - source_location.py   the line of user code that caused an error
+- crashes.py           turns an exception into a `Crash`, and a `Crash` into a sentence
+- remedies.py          suggestions for a misspelled or undefined name
 """

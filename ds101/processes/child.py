@@ -21,12 +21,13 @@ import signal
 import sys
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from multiprocessing.connection import Connection, wait
 from typing import Any
 
 import cloudpickle
 
+from ds101.model.crashes import crash_of
 from ds101.model.module_names import reset_main
 from ds101.model.source_location import user_frames
 from ds101.processes.disk import Disk
@@ -79,8 +80,10 @@ def run_child(title: str, payload: bytes, output: Connection, disk: Disk | None,
         raise
     except BaseException as error:
         sys.stdout.flush()
-        raised = (type(error).__name__, str(error)[:MAX_ERROR_CHARS], user_frames(error)[-1:])
-        printer.send(RAISED + pickle.dumps(raised))
+        crash = crash_of("", error)  # Only the caller knows the name of this process.
+        # A process can fail before it reaches any user code, and then a line of a library is better than none.
+        crash = replace(crash, message=crash.message[:MAX_ERROR_CHARS], location=user_frames(error)[-1])
+        printer.send(RAISED + pickle.dumps(crash))
         sys.exit(1)
     finally:
         sys.stdout.flush()

@@ -12,15 +12,16 @@ import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import Any
 
 import psutil
 
-from ds101.errors import LaunchError, NodeError
+from ds101.errors import LaunchError
 from ds101.model.code_transfer import pickle_call
-from ds101.model.source_location import format_location
+from ds101.model.crashes import node_error
 from ds101.processes import output
 from ds101.processes.authentication import accept_authenticated, new_key
 from ds101.processes.descendants import Descendants
@@ -275,9 +276,7 @@ class Launcher:
         elif kind == output.OWNS:
             _track_descendants(handle, *rest.decode().split())
         else:
-            error, message, frames = pickle.loads(rest)
-            location = f" It happened in {format_location(frames[-1])}" if frames else ""
-            handle.error = NodeError(f"{handle.name} crashed with {error}: {message.removesuffix('.')}.{location}")
+            handle.error = node_error(replace(pickle.loads(rest), node=handle.name))
 
     def _on_exited(self, key: int, code: int) -> None:
         handle = self.handles.pop(key)

@@ -7,6 +7,7 @@ from typing import Protocol
 
 import msgspec
 
+from ds101.errors import Crash
 from ds101.simulation.event_buffer import EventBuffer
 from ds101.simulation.event_queue import EventQueue
 from ds101.world.effects import OutgoingMessage
@@ -42,4 +43,4 @@ class NodeNetwork(Protocol):
 
     def delivered(self, envelope: Envelope, clock: int) -> int: ...
 
-    def report_crash(self, node: str, sender: str, error: BaseException) -> None: ...
+    def report_crash(self, crash: Crash, sender: str) -> None: ...

@@ -12,11 +12,11 @@ from typing import Any
 
 import msgspec
 
-from ds101.errors import NodeError
+from ds101.errors import Crash, CrashKind
+from ds101.model.crashes import node_error
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import TypeRegistry, decode_body, fields_of
 from ds101.model.node import Node, handler_for
-from ds101.model.source_location import user_frames
 from ds101.simulation.envelope import Envelope
 from ds101.simulation.event_buffer import EMPTY_BODY, EventBuffer
 from ds101.simulation.event_queue import EventQueue
@@ -27,7 +27,7 @@ from ds101.units import Seconds
 from ds101.world.effects import OutgoingMessage, no_handler
 from ds101.world.engine import ReplyListener
 from ds101.world.network import UNTIL_RELEASED, Network
-from ds101.world.pending_errors import PendingErrors, format_crash
+from ds101.world.pending_errors import PendingErrors
 from ds101.world.state_changes import Names
 
 MAX_DECODED = 1_000  # The size of the cache of decoded messages.
@@ -156,8 +156,8 @@ class SimulatedNetwork:
         event = self._handled.get((node_class, envelope.type)) or self._handled_type(node_class, envelope.type)
         if event is None:
             self._drop(envelope, "no handler")
-            problem = f"{envelope.dst} got a {envelope.type} from {envelope.src}."
-            self.pending_errors.add("", f"{problem} {no_handler(machine.node_class, envelope.type)}")
+            problem = f"got a {envelope.type} from {envelope.src}. {no_handler(machine.node_class, envelope.type)}"
+            self._reject(envelope, CrashKind.NO_HANDLER, problem)
             return
         # Receivers can share a decoded message if it is immutable, or if their class promises not to modify it.
         key = (event, envelope.body, machine.keeps_messages_intact)
@@ -167,13 +167,16 @@ class SimulatedNetwork:
                 message = decode_body(event, from_json(envelope.body))
             except DecodeError as error:
                 self._drop(envelope, "malformed")
-                self.pending_errors.add("", f"{envelope.dst} cannot decode a message from {envelope.src}: {error}.")
+                self._reject(envelope, CrashKind.ILL_TYPED, f"cannot decode a message from {envelope.src}: {error}.")
                 return
             if fields_of(event).all_scalar or (
                 machine.keeps_messages_intact and len(envelope.body) <= MAX_SHARED_BYTES
             ):
                 self._cache(key, message)
         machine.deliver(message, envelope)
+
+    def _reject(self, envelope: Envelope, kind: CrashKind, problem: str) -> None:
+        self.pending_errors.add(node_error(Crash(envelope.dst, "", problem, kind=kind, subject=envelope.type)))
 
     def _cache(self, key: tuple[type[Any], bytes, bool], message: Any) -> None:
         if len(self._decoded) >= MAX_DECODED:
@@ -216,14 +219,14 @@ class SimulatedNetwork:
             envelope.body, reason,
         ))  # fmt: skip
 
-    def report_crash(self, node: str, sender: str, error: BaseException) -> None:
+    def report_crash(self, crash: Crash, sender: str) -> None:
         """Report a handler's exception to the client that sent the request, or else at the next `World` method call."""
-        description = format_crash(type(error).__name__, str(error), user_frames(error))
+        reported = node_error(crash)
         caller = self.calls.pop(sender, None)
         if caller is not None:
-            caller.answered(None, NodeError(f"{node} {description}"))
+            caller.answered(None, reported)
         else:
-            self.pending_errors.add(node, description)
+            self.pending_errors.add(reported, crashed=crash.node)
 
     def note(self, kind: str, node: str = "", body: bytes = EMPTY_BODY, detail: str = "") -> None:
         """Record an event that no handler caused, such as a fault."""

@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from ds101.model.crashes import crash_of
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, attributes_of, handler_for, new_node, start_node
 from ds101.model.storage import Storage
@@ -188,14 +189,14 @@ class SimulatedNode(LiveContext):
         self.network.on_crash_point(self.id)
 
     def crash_from_exception(self, error: BaseException) -> None:
-        kind = type(error).__name__
-        self.record("error", self.cause, detail=f"{kind}: {error}")
-        self.record("crash", self.cause, detail=f"an exception: {kind}")
+        crash = crash_of(self.id, error)
+        self.record("error", self.cause, detail=f"{crash.exception}: {crash.message}")
+        self.record("crash", self.cause, detail=f"an exception: {crash.exception}")
         self.die()
         if isinstance(error, KeyboardInterrupt):  # The user has stopped the run, which is not a bug in the handler.
             self.network.running_node = ""
             raise error
-        self.network.report_crash(self.id, self.sender, error)
+        self.network.report_crash(crash, self.sender)
 
     def die(self) -> None:
         """Crash the node, which loses its memory and timers but keeps its disk."""

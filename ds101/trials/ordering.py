@@ -15,7 +15,6 @@ from typing import Any, NamedTuple
 import msgspec
 
 from ds101.checks.result import CheckResult
-from ds101.errors import NodeError
 from ds101.explorer import replay
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
@@ -24,6 +23,7 @@ from ds101.explorer.space import Space, StateFeatures
 from ds101.explorer.steps import Step
 from ds101.explorer.trace_builder import trace_of
 from ds101.explorer.view import StateReader, View
+from ds101.model.crashes import node_error
 from ds101.model.messages import TypeRegistry
 from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
@@ -93,7 +93,7 @@ def replayed_ordering(trial: Trial, nodes: Nodes, schedule: str) -> Run:
     classes = trial.classes(nodes)
     witness = replay(classes, schedule, clients=trial.clients)
     run = _run_of(witness.trace, witness.view, discover_types(*classes.values()), classes, trial)
-    return replace(run, error=NodeError(witness.error)) if witness.error else run
+    return replace(run, error=node_error(witness.crash)) if witness.crash else run
 
 
 def _run_of(trace: Trace, view: View, types: TypeRegistry, classes: Mapping[str, type[Node]], trial: Trial) -> Run:
@@ -164,7 +164,7 @@ class _SchedulePlayer:
             self._budget.spend(EVENTS_PER_STEP)
             for step, after in space.moves(state, space.unpack(state), space.names.index(pattern.name)):
                 if step.error:
-                    self._budget.notice(step.error)
+                    self._budget.notice(step.crash)
                 if not step.error and step.point is None and self._matches(step, pattern):
                     taken.append((state, step, after))
                     kept.append(pattern)

@@ -9,7 +9,8 @@ from __future__ import annotations
 from time import monotonic
 from typing import Self
 
-from ds101.errors import MessageStorm, Mistake, NodeError
+from ds101.errors import Crash, CrashKind, MessageStorm, Mistake, NodeError
+from ds101.model.crashes import crash_in
 from ds101.processes.progress import ProgressLine
 from ds101.simulation import Simulation
 from ds101.trials.handler_errors import TrialSimulation
@@ -63,7 +64,7 @@ class ShrinkBudget:
             used = min(1.0, 1 - self.work / self._total_work)
             self._progress.show(f"shrinking the trial, {used:.0%} of the budget used", elapsed)
 
-    def notice(self, error: object) -> None:
+    def notice(self, error: BaseException | Crash | None) -> None:
         """Stop shrinking if a handler was stuck, because each such run takes a second and can fill the memory."""
         if _is_stuck(error):
             self.work = 0
@@ -100,5 +101,6 @@ class ShrinkBudget:
         return None if isinstance(run.error, MessageStorm) or _is_stuck(run.error) else run
 
 
-def _is_stuck(error: object) -> bool:
-    return isinstance(error, HandlerStuck) or f"{HandlerStuck.__name__}: " in str(error)
+def _is_stuck(error: BaseException | Crash | None) -> bool:
+    crash = error if isinstance(error, Crash) else crash_in(error)
+    return isinstance(error, HandlerStuck) or (crash is not None and crash.kind is CrashKind.STUCK)

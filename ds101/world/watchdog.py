@@ -32,7 +32,7 @@ from contextlib import suppress
 from time import monotonic
 from types import FrameType
 
-from ds101.errors import HandlerTimeout
+from ds101.errors import CrashKind, HandlerTimeout
 from ds101.gc_pause import gc_paused
 from ds101.host import IN_BROWSER
 from ds101.model.source_location import is_user_code
@@ -47,6 +47,7 @@ MAX_IDLE_POLLS = 8  # The watchdog thread exits after this many polls with nothi
 class HandlerStuck(HandlerTimeout):
     """A handler did not return in time."""
 
+    crash_kind = CrashKind.STUCK
     when = "after {timeout:g} s"
     message = f"a handler had not returned after {HANDLER_TIMEOUT:g} s, so it is probably stuck in an infinite loop"
 

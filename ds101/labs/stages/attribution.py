@@ -1,36 +1,32 @@
 """Decide whether an error in a run is the fault of the solution, or of the harness or the machine.
 
-A check may deduct points only if the solution is at fault. Errors arrive as text, because they cross process and
-sandbox boundaries, so this module parses two parts of the crash message: the name of the exception, and the line of the
-student's code that raised it. `ds101.world.pending_errors.format_crash` writes that message.
+A check may deduct points only if the solution is at fault. The decision rests on two facts of a `Crash`: its kind, and
+whether a line of the student's code raised it.
 """
 
 from __future__ import annotations
 
-import builtins
 from collections.abc import Callable
 from enum import Enum, auto
 from typing import TypeVar
 
-from ds101.errors import Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
-from ds101.labs.stages.harness_nodes import HarnessNodeError, ProtocolViolationError
-from ds101.trials.handler_errors import crash_exception, crash_signature
+from ds101.errors import CrashKind, Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
+from ds101.model.crashes import crash_in
+from ds101.trials.handler_errors import crash_signature
 
 Result = TypeVar("Result")
 
 MAX_ATTEMPTS = 3
 MACHINE_ERRORS = (LaunchError, Timeout, Unreachable, OSError, MemoryError)
-SANDBOX_LOST = "SandboxLost"  # The grader raises this inside a handler when it cannot reach the student's sandbox.
 
 
 class HarnessError(Ds101Error):
     """A run could not be completed, for a reason that is not the solution's fault."""
 
-    def __init__(self, cause: str) -> None:
-        bug = cause.partition(f"{HarnessNodeError.__name__}: ")[2]
+    def __init__(self, cause: str, *, in_lab: bool = False) -> None:
         super().__init__(
-            f"The check could not be completed because of an error in the lab. Please tell your instructor. {bug}"
-            if bug
+            f"The check could not be completed because of an error in the lab. Please tell your instructor. {cause}"
+            if in_lab
             else "The check could not be completed on this machine, so this result says nothing about your solution. "
             f"Close other programs and run the check again. The cause was: {cause}"
         )
@@ -66,7 +62,7 @@ def run_reliably(
         NodeError: The solution crashed during setup or teardown.
         HarnessError: Every attempt failed, and the solution was not to blame.
     """
-    seen: set[tuple[str, str]] = set()
+    seen: set[tuple[object, ...]] = set()
 
     def blames_solution(error: BaseException, culprit: Culprit) -> bool:
         recurs = crash_signature(error) in seen
@@ -90,24 +86,21 @@ def run_reliably(
             if error is None or blames_solution(error, _culprit(error, real, default=Culprit.SOLUTION)):
                 return result
             causes.append(error)
+    crash = crash_in(causes[-1])
+    if crash is not None and crash.kind is CrashKind.LAB_BUG:
+        raise HarnessError(f"{crash.message}.", in_lab=True)
     raise HarnessError(str(causes[-1]) or repr(causes[-1]))
 
 
 def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:
     """Attribute an error to a culprit, or return `default` if the error is not a node crash."""
-    kind, place = crash_signature(error)
-    if crash_exception(error) is None:
+    crash = crash_in(error)
+    if crash is None or not crash.exception:
         return default
-    if kind in (SANDBOX_LOST, HarnessNodeError.__name__) or (real and _is_resource_error(kind)):
+    if crash.kind in (CrashKind.SANDBOX_LOST, CrashKind.LAB_BUG) or (real and crash.kind is CrashKind.RESOURCE):
         return Culprit.HARNESS
-    if place or kind == ProtocolViolationError.__name__:
+    if crash.location or crash.kind is CrashKind.PROTOCOL_VIOLATION:
         return Culprit.SOLUTION
     # The node crashed outside the student's code, for example because its sandbox was killed or timed out. A simulation
     # is deterministic, so it fails again if the solution is the cause. On real processes, a repeat proves nothing.
     return Culprit.HARNESS if real else Culprit.UNKNOWN
-
-
-def _is_resource_error(kind: str) -> bool:
-    """Return whether a full disk or a lack of memory could raise this exception in a correct handler."""
-    exception = getattr(builtins, kind, None)
-    return isinstance(exception, type) and issubclass(exception, OSError | MemoryError)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, Requirement, broken, to_do
-from ds101.errors import MessageStorm, Mistake, TooMuchSentError
-from ds101.labs.stages.harness_nodes import ProtocolViolationError
-from ds101.world.watchdog import HandlerStuck
+from ds101.errors import Crash, CrashKind, MessageStorm, Mistake, TooMuchSentError
+from ds101.model.crashes import crash_in, node_error
+from ds101.model.source_location import format_location, is_user_code
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
 VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
@@ -33,29 +33,44 @@ WELL_TYPED_MESSAGES = Requirement(
 )
 
 
+RULES = {
+    CrashKind.MISTAKE: FOLLOWS_API,
+    CrashKind.STUCK: HANDLER_RETURNS,
+    CrashKind.NO_HANDLER: HANDLED_MESSAGES,
+    CrashKind.ILL_TYPED: WELL_TYPED_MESSAGES,
+}
+
+
 def explain_crash(error: BaseException) -> CheckResult:
     """Return the result for a run in which a node crashed. If it raised `NotYet`, the result says what to write."""
-    _, not_yet, message = str(error).partition("NotYet: ")
-    if not_yet:
-        return to_do(message.split(" It happened in ")[0])
-    if violation := str(error).partition(f"{ProtocolViolationError.__name__}: ")[2]:
-        return breaking(ALLOWED_MESSAGES, violation)
     if isinstance(error, MessageStorm):
         return breaking(BOUNDED_TRAFFIC if isinstance(error, TooMuchSentError) else NO_FLOOD, str(error))
-    if f"{HandlerStuck.__name__}: " in str(error):
-        return breaking(HANDLER_RETURNS, str(error))
-    return replace(broken(str(error), rule=_rule_behind(error)), hint=FIX_CRASH_FIRST)
+    crash = crash_in(error)
+    if crash is None:
+        rule = FOLLOWS_API if isinstance(error, Mistake) else NO_EXCEPTION
+        return replace(broken(str(error), rule=rule), hint=FIX_CRASH_FIRST)
+    if crash.kind is CrashKind.NOT_YET:
+        return to_do(crash.message)
+    if crash.kind is CrashKind.PROTOCOL_VIOLATION:
+        return breaking(ALLOWED_MESSAGES, f"{crash.message.removesuffix('.')}.")
+    return replace(
+        broken(crash_headline(crash), rule=RULES.get(crash.kind, NO_EXCEPTION)),
+        evidence=crash,
+        hint=LOOP_HINT if crash.kind is CrashKind.STUCK else FIX_CRASH_FIRST,
+        brief=crash.kind in (CrashKind.SLIP, CrashKind.MISSING_MODULE) and _has_students_line(crash),
+    )
 
 
-def _rule_behind(error: BaseException) -> Requirement:
-    """Return the rule that a node's error breaks. Errors cross process boundaries as text, so the text decides."""
-    # The text of a student's exception could contain any phrase, but it always follows a colon.
-    summary = str(error).partition(": ")[0]
-    if isinstance(error, Mistake) or summary.endswith(Mistake.__name__):
-        return FOLLOWS_API
-    if " has no handler for " in summary:
-        return HANDLED_MESSAGES
-    return WELL_TYPED_MESSAGES if " cannot decode a message " in summary else NO_EXCEPTION
+def crash_headline(crash: Crash) -> str:
+    """Describe a crash in up to three lines: the student's line, the exception and the remedy."""
+    if crash.location is None or not _has_students_line(crash):
+        return str(node_error(crash))
+    lines = [format_location(crash.location), str(node_error(replace(crash, location=None))), crash.remedy]
+    return "\n".join(filter(None, lines))
+
+
+def _has_students_line(crash: Crash) -> bool:
+    return crash.location is not None and is_user_code(crash.location[0])
 
 
 def breaking(rule: Requirement, headline: str) -> CheckResult:

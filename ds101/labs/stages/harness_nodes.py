@@ -13,7 +13,7 @@ from functools import partial
 from textwrap import shorten
 from typing import Any
 
-from ds101.errors import Ds101Error, HandlerTimeout, NotYet
+from ds101.errors import CrashKind, Ds101Error, HandlerTimeout, NotYet
 from ds101.labs.specification import Parts
 from ds101.labs.stages.client_replies import has_fixed_replies
 from ds101.labs.stages.extra_messages import ROUTER, Router
@@ -28,9 +28,13 @@ MAX_SHOWN = 200  # The length to which a report shortens the offending message.
 class ProtocolViolationError(Ds101Error):
     """A student's node sent a message that the lab does not allow. The error message states the rule."""
 
+    crash_kind = CrashKind.PROTOCOL_VIOLATION
+
 
 class HarnessNodeError(Ds101Error):
     """A harness node failed while it was not handling a student's message, which is a bug in the lab."""
+
+    crash_kind = CrashKind.LAB_BUG
 
 
 def nodes_for(stage: Any, parts: Parts) -> Nodes:

@@ -12,7 +12,6 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.draw.text_format import counted
 from ds101.errors import Ds101Error, Mistake, NodeError
 from ds101.explorer import Exploration, View, explore
-from ds101.explorer.scripted_random import RANDOM_DRAW
 from ds101.history import Call
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
@@ -26,8 +25,6 @@ from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
 from ds101.world.name_validation import classes_by_name
 from ds101.world.watchdog import handler_timeout
-
-CLOCK_READ = "calls now()"  # This phrase identifies a search that ended because the model checker has no clock.
 
 
 @dataclass(frozen=True)
@@ -135,7 +132,7 @@ class ModelCheck:
         for title in self._unbroken:
             outcome = self.outcomes[title]
             outcome.coverage = f"{'all ' if exploration.exhausted else ''}{self._coverage(exploration)}"
-            if stopped_early and (RANDOM_DRAW in exploration.why or CLOCK_READ in exploration.why):
+            if stopped_early and exploration.needs_clock_or_draw:
                 outcome.unexercised = exploration.why  # Both are allowed, so the other stages decide.
             elif stopped_early:
                 outcome.undecided = exploration.why
@@ -156,7 +153,9 @@ class ModelCheck:
 def _crash_error(exploration: Exploration) -> NodeError | None:
     """Return the error that ended a search, if a node crashed."""
     violation = exploration.violation
-    return None if violation is None or violation.kind == "invariant" else NodeError(violation.why)
+    if violation is None or violation.kind == "invariant":
+        return None
+    return NodeError(violation.why, crash=violation.crash)
 
 
 def view_adapter(nodes: Nodes, n: int | None) -> Callable[[View], Any]:

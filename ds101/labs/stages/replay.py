@@ -21,6 +21,7 @@ from ds101.labs.stages.explain_failure import explain_run, simulate_again
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.model_check import view_adapter
 from ds101.labs.stages.trial_runner import check_run, run_trial
+from ds101.model.crashes import node_error
 from ds101.trace import Trace
 from ds101.trials import Counterexample
 from ds101.trials.trial import Trial, trial_from
@@ -84,8 +85,6 @@ class Replay:
                     return result, run.trace
         elif self.is_interleaving:
             run = Counterexample.replay(self.encoded_run, self.nodes, check).run
-            if crash := next((event for event in run.trace if event.kind == "error"), None):
-                return explain_crash(NodeError(f"{crash.node} crashed with {crash.detail}")), run.trace
         else:
             trial = self.trial()
             run = simulate_again(self.stage, self.nodes, trial)
@@ -102,7 +101,7 @@ class Replay:
         replayed = replay(self.nodes, self.encoded_run, stage.n, clients=stage.clients, network=network)
         check = self.prop.data.get("model_check", self.prop.check)
         view = view_adapter(self.nodes, stage.n)(replayed.view)
-        result = explain_crash(NodeError(replayed.error)) if replayed.error else replace(check(view), hint="")
+        result = explain_crash(node_error(replayed.crash)) if replayed.crash else replace(check(view), hint="")
         return result, replayed.trace
 
 

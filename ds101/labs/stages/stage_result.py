@@ -7,9 +7,9 @@ from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
+from ds101.labs.stages.crash_results import HANDLER_RETURNS
 from ds101.trials import Evidence, Run
 from ds101.verdict import Verdict
-from ds101.world.watchdog import HandlerStuck
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ class Failure:
     def is_slow(self) -> bool:
         """True after a stuck handler or a message storm, which would take seconds to reproduce."""
         flooded = self.run is not None and isinstance(self.run.error, MessageStorm)
-        return flooded or f"{HandlerStuck.__name__}: " in self.result.headline
+        return flooded or self.result.rule == HANDLER_RETURNS
 
 
 @dataclass(slots=True)

@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 from short_checks import limit_trials
 
+from autograder.judge.errors import HandlerStuck, SandboxExited, SandboxLost
 from autograder.judge.time_limit import OutOfTime, time_limit
 from autograder.mutants import mutants_of
 from ds101 import Cluster, Node, Timer, on
@@ -177,10 +178,10 @@ def test_a_deadline_that_is_missed_after_a_slow_restart_does_not_count(monkeypat
 @pytest.mark.parametrize(
     ("kind", "times", "verdict"),
     [
-        ("SandboxLost", 100, Verdict.INCONCLUSIVE),
-        ("SandboxExited", 1, Verdict.HOLDS),
-        ("HandlerStuck", 1, Verdict.HOLDS),
-        ("SandboxExited", 100, Verdict.BROKEN),
+        (SandboxLost, 100, Verdict.INCONCLUSIVE),
+        (SandboxExited, 1, Verdict.HOLDS),
+        (HandlerStuck, 1, Verdict.HOLDS),
+        (SandboxExited, 100, Verdict.BROKEN),
     ],
 )
 def test_a_sandbox_failure_is_blamed_on_the_solution_only_if_it_can_be_reproduced(stage, kind, times, verdict):
@@ -188,7 +189,7 @@ def test_a_sandbox_failure_is_blamed_on_the_solution_only_if_it_can_be_reproduce
 
     def nodes(parts):
         attempts.append(parts)
-        error = type(kind, (Exception,), {"__ds101_places__": [("<string>", 1, "ask")]})
+        error = type(kind.__name__, (kind,), {"__ds101_places__": [("<string>", 1, "ask")]})
 
         class Stub(Ticker):
             @on(Tick)

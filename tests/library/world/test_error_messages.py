@@ -19,8 +19,8 @@ from ds101.cluster.controller import ClusterController
 from ds101.cluster.members import Members
 from ds101.errors import ClosedError, Ds101Error, LaunchError
 from ds101.model import source_location
+from ds101.model.crashes import with_location
 from ds101.processes.launcher import Launcher
-from ds101.world.pending_errors import format_crash
 
 pytestmark = pytest.mark.cluster
 
@@ -206,10 +206,7 @@ def test_a_handler_exception_is_reported_once_to_the_caller_with_the_users_line(
 
 
 def test_a_crash_report_does_not_name_a_line_inside_ds101():
-    assert (
-        format_crash("HandlerStuck", "it is stuck.", [(source_location.__file__, 1, "wait")])
-        == "crashed with HandlerStuck: it is stuck."
-    )
+    assert with_location("It is stuck.", [(source_location.__file__, 1, "wait")]) == "It is stuck."
 
 
 def test_an_exception_without_a_waiting_caller_is_reported_once_by_the_next_call():

@@ -16,7 +16,9 @@ def raised(outcome: Outcome, kind: type[BaseException]) -> bool:
 
 def unwritten(outcome: Outcome) -> str:
     """Return the message of a call that raised `NotYet`, and otherwise an empty string."""
-    return outcome.message if isinstance(outcome, Raised) and outcome.is_a(NotYet) else ""
+    if isinstance(outcome, Raised) and outcome.is_a(NotYet) and outcome.module == NotYet.__module__:
+        return outcome.message
+    return ""
 
 
 def briefly(outcome: Outcome) -> str:

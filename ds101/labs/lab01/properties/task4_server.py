@@ -6,11 +6,12 @@ import socket
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from dataclasses import replace
 from functools import partial
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
 from ds101.draw.text_format import counted
-from ds101.errors import NodeError, Timeout
+from ds101.errors import CrashKind, NodeError, Timeout
 from ds101.labs.formatting import format_bytes, format_value
 from ds101.labs.lab01.given import LIMIT, Address, hosted
 from ds101.labs.lab01.harness.peers import (
@@ -28,6 +29,7 @@ from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_b
 from ds101.labs.lab01.properties.substitution import DependentPart, with_correct_dependencies
 from ds101.labs.lab01.scenarios.connections import HELLO, BadClient, Session, bad_clients, sessions
 from ds101.labs.specification import property_of
+from ds101.labs.stages.crash_results import crash_headline
 from ds101.processes import Process
 
 STILL_OPEN = f"the connection is still open after {STALL_TIMEOUT:g} s"
@@ -83,10 +85,11 @@ def server_failure(process: Process, symptom: str, steps: list[str], rule: Requi
         try:
             process.wait(0.2)
         except NodeError as error:
-            _, not_yet, next_step = str(error).partition("NotYet: ")
-            if not_yet:
-                return to_do(next_step.split(" It happened in ")[0])
-            return broken(f"{symptom} Your {error}", steps, rule=NO_EXCEPTION)
+            crash = error.crash
+            if crash is not None and crash.kind is CrashKind.NOT_YET:
+                return to_do(crash.message)
+            cause = crash_headline(replace(crash, node="Your server")) if crash else str(error)
+            return broken(f"{cause}\n{symptom}", steps, crash, rule=NO_EXCEPTION)
         return broken(f"{symptom} serve had returned, but it must run forever.", steps, rule=NEVER_RETURNS)
     return broken_unless_busy(symptom, steps, rule)
 

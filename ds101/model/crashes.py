@@ -1,0 +1,96 @@
+"""Turning an exception into a `Crash`, and a `Crash` into a sentence.
+
+The facts are collected where the exception is raised, because only there is its class known. A name proves nothing: a
+student can call any class `NotYet`. The sentence is written last, and no code reads it.
+
+>>> print(node_error(crash_of("n1", KeyError("x"))))
+n1 crashed with KeyError: 'x'.
+"""
+
+from __future__ import annotations
+
+import builtins
+from collections.abc import Iterable
+
+from ds101.errors import Crash, CrashKind, Ds101Error, NodeError
+from ds101.model.remedies import remedy_for
+from ds101.model.source_location import SourceLocation, format_location, is_user_code, user_frames
+
+
+class RelayedError(Exception):
+    """A stand-in for an exception that was raised in another process, with the facts that were collected there."""
+
+    __ds101_places__: Iterable[SourceLocation] = ()
+    crash_kind = CrashKind.EXCEPTION
+    remedy = ""
+    subject = ""
+
+
+def crash_of(node: str, error: BaseException) -> Crash:
+    """Collect the facts about an exception that crashed a node."""
+    if isinstance(error, RelayedError):
+        remedy, subject = error.remedy, error.subject
+    else:
+        remedy, subject = remedy_for(error), _missing_module(error)
+    location = _innermost_user_line(user_frames(error))
+    return Crash(node, type(error).__name__, _message_of(error), location, kind_of(error), remedy, subject)
+
+
+def kind_of(error: BaseException) -> CrashKind:
+    """Return what it means that a handler raised this exception."""
+    if isinstance(error, Ds101Error | RelayedError):
+        return error.crash_kind
+    if getattr(builtins, type(error).__name__, None) is not type(error):
+        return CrashKind.EXCEPTION  # Neither the interpreter nor the operating system raises a class of the user's.
+    if isinstance(error, OSError | MemoryError):
+        return CrashKind.RESOURCE
+    if _missing_module(error):
+        return CrashKind.MISSING_MODULE
+    if isinstance(error, AttributeError) and error.name and error.obj is None:
+        return CrashKind.EXCEPTION  # The name is probably right, and only the run shows where the None came from.
+    if isinstance(error, AttributeError | NameError | TypeError | ImportError):
+        return CrashKind.SLIP
+    return CrashKind.EXCEPTION
+
+
+def crash_in(error: BaseException | None) -> Crash | None:
+    """Return the crash that an error reports, or None if it reports something else."""
+    return error.crash if isinstance(error, NodeError) else None
+
+
+def node_error(crash: Crash) -> NodeError:
+    """Return the error that reports a crash to the user."""
+    return NodeError(f"{crash.node} {describe_crash(crash)}", crash=crash)
+
+
+def describe_crash(crash: Crash) -> str:
+    """Describe a crash and its location, in words that follow the name of the node."""
+    if not crash.exception:
+        return crash.message
+    return f"crashed with {crash.exception}: {_sentence(crash.message, crash.location)}"
+
+
+def with_location(message: str, locations: Iterable[SourceLocation]) -> str:
+    """Append the innermost line of user code to a message, if there is one. A line inside ds101 would not help."""
+    return _sentence(message, _innermost_user_line(locations))
+
+
+def _sentence(message: str, location: SourceLocation | None) -> str:
+    where = f" It happened in {format_location(location)}" if location else ""
+    return f"{message.removesuffix('.')}.{where}"
+
+
+def _innermost_user_line(locations: Iterable[SourceLocation]) -> SourceLocation | None:
+    lines = [location for location in locations if is_user_code(location[0])]
+    return lines[-1] if lines else None
+
+
+def _missing_module(error: BaseException) -> str:
+    return error.name or "" if isinstance(error, ModuleNotFoundError) else ""
+
+
+def _message_of(error: BaseException) -> str:
+    try:
+        return str(error)
+    except Exception:  # The user's exception class has a broken `__str__`.
+        return "(the error message could not be displayed)"

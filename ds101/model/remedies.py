@@ -1,0 +1,61 @@
+"""Suggestions for an exception that a misspelled or undefined name has caused."""
+
+from __future__ import annotations
+
+import builtins
+import dataclasses
+from collections.abc import Iterable
+
+
+def remedy_for(error: BaseException) -> str:
+    """Return a sentence that suggests how to fix the cause of an exception, or an empty string."""
+    try:
+        if isinstance(error, AttributeError) and error.name and error.obj is not None:
+            return _for_attribute(error.name, error.obj)
+        if isinstance(error, UnboundLocalError):
+            return "Assign the variable on every path that leads to this line."
+        if isinstance(error, NameError) and error.name:
+            return _for_variable(error.name, error)
+    except Exception:  # Inspecting an object can run the user's code, which must not hide the original error.
+        return ""
+    return ""
+
+
+def _for_attribute(name: str, owner: object) -> str:
+    guess = _closest(name, dir(owner))
+    sentences = [f"Did you mean `{guess}`?"] if guess else []
+    if _is_node(owner):
+        sentences.append(f"If `self.{name}` is new, assign it in `start`, which also runs after a restart.")
+    elif dataclasses.is_dataclass(owner) and not isinstance(owner, type):  # This includes messages and timers.
+        fields = ", ".join(field.name for field in dataclasses.fields(owner))
+        kind = type(owner).__name__
+        sentences.append(f"The fields of {kind} are: {fields}." if fields else f"{kind} has no fields.")
+    return " ".join(sentences)
+
+
+def _for_variable(name: str, error: NameError) -> str:
+    traceback = error.__traceback__
+    if traceback is None:
+        return ""
+    while traceback.tb_next is not None:
+        traceback = traceback.tb_next
+    frame = traceback.tb_frame
+    if "self" in frame.f_locals and name in dir(frame.f_locals["self"]):
+        return f"Did you mean `self.{name}`?"
+    # The globals come last, because another process has only those that the code uses, and would guess differently.
+    guess = _closest(name, frame.f_locals) or _closest(name, [*frame.f_globals, *dir(builtins)], cutoff=0.8)
+    return f"Did you mean `{guess}`?" if guess else f"Check the spelling of `{name}`, or define or import it."
+
+
+def _is_node(value: object) -> bool:
+    return hasattr(type(value), "__ds101_handlers__")
+
+
+def _closest(name: str, candidates: Iterable[str], cutoff: float = 0.7) -> str:
+    """Return the public name that is most like a misspelled one, or an empty string if none is close."""
+    from difflib import get_close_matches  # Every process imports this module, and few of them ever crash.
+
+    public = {candidate.lower(): candidate for candidate in sorted(candidates) if not candidate.startswith("_")}
+    others = [key for key, candidate in public.items() if candidate != name]
+    matches = get_close_matches(name.lower(), others, n=1, cutoff=cutoff)
+    return public[matches[0]] if matches else ""
