@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import redirect_stdout, suppress
 from itertools import chain
 from math import inf
@@ -26,6 +26,8 @@ ENOUGH_PASSING_RUNS = 30
 RAISED = "This step raised the exception."
 REJECTED = "This step sent the message that ended the run."
 LATEST = "This is one of the last steps. No passing run was found to compare this run with."
+LAST = "This is the last step of your code before the failure."
+EARLIER = "This is an earlier step of your code. Comparing runs found no evidence that it is wrong."
 
 
 def find_leads(
@@ -41,19 +43,33 @@ def find_leads(
         until: The time of the violation, if the run continues after it. A later step cannot be its cause.
     """
     steps = {step.event.id: step for step in recording.steps if step.lines and step.event.at <= until}
-    candidates = list(_causes_of_error(recording))
     # The deadline is checked only between steps, so a handler that is stuck gets as little time as possible.
     with redirect_stdout(io.StringIO()), handler_timeout(MIN_HANDLER_TIMEOUT):
         spectrum = _compare(recording, steps, similar, others, deadline)
-    if spectrum is not None and spectrum.passing_runs:
-        candidates += [(steps[suspect.event], _reason(suspect, spectrum)) for suspect in spectrum.suspects()]
-    latest = ((step, LATEST) for step in reversed(steps.values()))
     leads: dict[object, Lead] = {}
-    for step, reason in chain(candidates, latest):
+    for step, reason in chain(_causes_of_error(recording), _ranked(steps, spectrum)):
         kind = (step.event.type, frozenset(step.lines))  # A second step that runs the same lines adds little.
-        if kind not in leads and len(leads) < len(LABELS):
+        if kind not in leads:
             leads[kind] = Lead(LABELS[len(leads)], step, reason)
+        if len(leads) == len(LABELS):
+            break
     return tuple(leads.values())
+
+
+def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[tuple[Step, str]]:
+    """Yield the suspects and then the latest steps. A step without evidence gets a label that claims none."""
+    latest = list(reversed(steps.values()))
+    if spectrum is None or not spectrum.passing_runs:
+        yield from ((step, LATEST) for step in latest)
+        return
+
+    def position_of(step: Step) -> str:
+        return LAST if step is latest[0] else EARLIER
+
+    for suspect in spectrum.suspects():
+        step = steps[suspect.event]
+        yield step, _reason(suspect, spectrum) if spectrum.distinguishes(suspect.fact) else position_of(step)
+    yield from ((step, position_of(step)) for step in latest)
 
 
 def _causes_of_error(recording: Recording) -> Iterator[tuple[Step, str]]:

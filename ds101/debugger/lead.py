@@ -14,7 +14,8 @@ class Lead:
     Attributes:
         label: The letter by which reports and the debugger refer to the lead: "A", "B" or "C".
         step: The step.
-        reason: One or two sentences that say why the step was chosen.
+        reason: One or two sentences that say why the step was chosen. They cite a comparison of runs only if it
+            distinguishes failing runs from passing runs.
     """
 
     label: str
