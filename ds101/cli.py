@@ -157,22 +157,34 @@ def check(
             show_default=False,
         ),
     ] = None,
+    verbose: Annotated[
+        bool,
+        typer.Option("--verbose", help="Print the whole report: every property, step and lead, and the replay line."),
+    ] = False,
 ) -> None:
     """Check your solution to a lab.
 
     Counterexamples are saved next to the file, and the next check tries them first.
 
     The exit status is 0 if all of the lab's properties hold, and 1 otherwise. With --replay, it is 1 only if the
-    property is still broken or the input is invalid.
+    property is still broken or the input is invalid. After Ctrl+C, it is 130.
     """
-    from ds101.labs.file_check import check_file
-    from ds101.labs.replay_text import check_command
-    from ds101.labs.specification import Effort, find_lab
+    from ds101.labs.check_interrupts import EXIT_STATUS, NO_SCORE, line_of
 
-    effort, command = Effort(seed, size, replay, seeds=seeds), check_command(find_lab(lab).name, file)
-    passed = check_file(
-        lab, file or _find_notebook(lab), only, effort, fresh=fresh, command=command, debugger=debugger, pdb=pdb
-    )
+    try:
+        from ds101.labs.file_check import check_file
+        from ds101.labs.replay_text import check_command
+        from ds101.labs.specification import Effort, find_lab
+
+        effort = Effort(seed, size, replay, seeds=seeds)
+        command = check_command(find_lab(lab).name, file)
+        path = file or _find_notebook(lab)
+        passed = check_file(
+            lab, path, only, effort, fresh=fresh, command=command, debugger=debugger, pdb=pdb, verbose=verbose
+        )
+    except KeyboardInterrupt as interrupt:
+        typer.echo(line_of(interrupt) or NO_SCORE, err=True)
+        raise typer.Exit(code=EXIT_STATUS) from None
     raise typer.Exit(code=0 if passed else 1)
 
 

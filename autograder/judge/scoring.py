@@ -35,6 +35,7 @@ from ds101.labs.course_points import using_points
 from ds101.labs.isolated_call import Returned
 from ds101.labs.prerequisites import prerequisite_hint
 from ds101.labs.report import Report
+from ds101.labs.report_html import for_feedback
 from ds101.labs.specification import find_lab
 from ds101.verdict import Verdict as CheckVerdict
 
@@ -164,7 +165,7 @@ def grade_from_report(question: Question, report: Report) -> QuestionGrade:
     )
     points = None if inconclusive else float(report.points)
     return QuestionGrade(
-        question.grade_id, points, question.points, verdicts, report.text(), report._repr_html_(), reason,
+        question.grade_id, points, question.points, verdicts, report.text(), for_feedback(report), reason,
         question.seed, question.size, explanations=explanations,
     )  # fmt: skip
 

@@ -24,8 +24,10 @@ MAX_TEXT = 240  # The number of characters of one message, value or line of code
 MAX_VALUE = 110  # The same for each side of a change.
 MAX_DETAILS = 8  # The number of changes, of messages and of lines of output that are shown for one step.
 MAX_NOTES = 100  # The same for the user's notes.
-MAX_SKIPPED = 8  # A longer stretch of lines that did not run is left out.
+MAX_SKIPPED = 7  # The number of lines that are shown of a stretch that did not run.
+MAX_SKIPPED_IN_SHORT = 2  # The same in the short form.
 MAX_SOURCE_LINES = 90
+LINE_WIDTH = 80  # In the short form, each of the later leads fits on a line of this width.
 MISSING = "–"
 ATTRIBUTE = re.compile(r"\bself\.(\w+)")
 RAN_STYLE = "background-color:rgba(250,204,21,.25)"
@@ -52,6 +54,21 @@ def leads_as_text(recording: Recording, leads: Sequence[Lead]) -> str:
         lines += [f"     {label + ':':9}{text}" for label, text in _details(recording, lead)]
         lines += ["", *(f"     {line}".rstrip() for line in _source(recording, lead.step))]
     return "\n".join(lines)
+
+
+def leads_as_short_text(recording: Recording, leads: Sequence[Lead]) -> str:
+    """Render the first lead with its details and its code, and each of the others on one line."""
+    first, *others = leads
+    source = _source(recording, first.step, MAX_SKIPPED_IN_SHORT)
+    return "\n".join(
+        [
+            f"{TITLE} (leads, not proof; > marks the lines that ran)",
+            f"  {_heading(recording, first)}",
+            *(f"     {label + ':':9}{text}" for label, text in _details(recording, first)),
+            *(f"     {line}" for line in source if line.text),
+            *(truncate(f"  {_heading(recording, lead)}", LINE_WIDTH) for lead in others),
+        ]
+    )
 
 
 def leads_as_html(recording: Recording, leads: Sequence[Lead]) -> str:
@@ -96,7 +113,7 @@ def _details(recording: Recording, lead: Lead) -> Iterator[tuple[str, str]]:
         "Before": _values_read(recording, step),
         "Changed": _changes(step.attributes) or ["no attribute"],
         "Stored": _changes(step.storage),
-        "Sent": [f"{_message(send.event.type, send.event.body)} to {base_name(send.event.dst)}" for send in step.sends],
+        "Sent": _sent(step),
         "Timers": [f"{event.kind} {event.type}" for event in effects if event.kind in ("set", "cancel")],
         "Logged": [_short(event.detail) for event in effects if event.kind == "log"],
         "Printed": [_short(line) for line in step.printed.splitlines()],
@@ -127,6 +144,15 @@ def _changes(changes: Mapping[str, Change]) -> list[str]:
     return [changed(name, old or MISSING, new or MISSING, MAX_VALUE) for name, (old, new) in changes.items()]
 
 
+def _sent(step: Step) -> list[str]:
+    """Describe the messages that a step sent. A broadcast takes one entry."""
+    events = (send.event for send in step.sends)
+    return [
+        f"{_message(name, body)} to {_short(', '.join(base_name(event.dst) for event in copies))}"
+        for (name, body), copies in groupby(events, attrgetter("type", "body"))
+    ]
+
+
 def _message(name: str, body: Mapping[str, object]) -> str:
     return _short(f"{name}({', '.join(f'{field}={value!r}' for field, value in body.items())})")
 
@@ -135,18 +161,18 @@ def _short(text: str) -> str:
     return truncate(plain(text[: 2 * MAX_TEXT]), MAX_TEXT)
 
 
-def _source(recording: Recording, step: Step) -> list[SourceLine]:
+def _source(recording: Recording, step: Step, max_skipped: int = MAX_SKIPPED) -> list[SourceLine]:
     lines: list[SourceLine] = []
     file = None
     for function in step.functions:
         label = recording.sources[function.file].label
         lines.append(SourceLine("" if function.file == file else f"# {plain(label)}"))
-        lines += _function_lines(recording, step, function)
+        lines += _function_lines(recording, step, function, max_skipped)
         file = function.file
     return lines if len(lines) <= MAX_SOURCE_LINES else [*lines[:MAX_SOURCE_LINES], SourceLine("…")]
 
 
-def _function_lines(recording: Recording, step: Step, function: Function) -> Iterator[SourceLine]:
+def _function_lines(recording: Recording, step: Step, function: Function, max_skipped: int) -> Iterator[SourceLine]:
     """Yield a function's lines, without its docstring and long stretches that did not run."""
     source = recording.sources[function.file]
     ran = {line.number for line in step.lines if line.file == function.file}
@@ -160,10 +186,11 @@ def _function_lines(recording: Recording, step: Step, function: Function) -> Ite
     ]
     for has_run, group in groupby(lines, attrgetter("ran")):
         stretch = list(group)
-        if has_run or len(stretch) <= MAX_SKIPPED:
+        if has_run or len(stretch) <= max_skipped + 1:  # An ellipsis takes a line too.
             yield from stretch
         else:
-            yield from (*stretch[: MAX_SKIPPED // 2], SourceLine("…"), *stretch[-2:])
+            yield from stretch[:max_skipped]
+            yield SourceLine("…")
 
 
 def _docstring_lines(code: str) -> range:

@@ -9,7 +9,7 @@ from functools import cached_property
 from pathlib import Path
 
 from ds101.debugger.lead import Lead
-from ds101.debugger.lead_report import leads_as_html, leads_as_text
+from ds101.debugger.lead_report import leads_as_html, leads_as_short_text, leads_as_text
 from ds101.debugger.payload import Detail, Payload
 from ds101.debugger.pdb_entry import enter_pdb
 from ds101.debugger.recording import Recording
@@ -85,12 +85,18 @@ class Debugger:
     @cached_property
     def _html(self) -> str:
         payload = Payload(self.recording, self.leads, self.headline)
-        fragments = (_fragment(payload, detail) for detail in DETAILS)
+        fallback = self.leads_as_html()
+        fragments = (_fragment(payload, detail, fallback) for detail in DETAILS)
         return next(filter(None, fragments), TOO_LARGE)
 
-    def leads_as_text(self) -> str:
-        """Return the steps to look at first as plain text, or an empty string if there are none."""
-        return leads_as_text(self.recording, self.leads) if self.leads else ""
+    def leads_as_text(self, *, short: bool = False) -> str:
+        """Return the steps to look at first as plain text, or an empty string if there are none.
+
+        Args:
+            short: Whether to reduce each lead after the first to one line.
+        """
+        as_text = leads_as_short_text if short else leads_as_text
+        return as_text(self.recording, self.leads) if self.leads else ""
 
     def leads_as_html(self) -> str:
         """Return the steps to look at first as HTML without scripts, or an empty string if there are none."""
@@ -109,7 +115,7 @@ class Debugger:
         Path(path).write_text(PAGE % self.html(), encoding="utf-8")
 
 
-def _fragment(payload: Payload, detail: Detail) -> str:
+def _fragment(payload: Payload, detail: Detail, fallback: str) -> str:
     """Return the HTML at one level of detail, or an empty string if it is too large. The cheap tests come first."""
     kept = payload.kept_stops(detail.radius)
     excerpt = payload.excerpt(kept)
@@ -119,5 +125,5 @@ def _fragment(payload: Payload, detail: Detail) -> str:
     text = json.dumps(data, separators=(",", ":"))
     if len(text) > MAX_JSON or len(zlib.compress(text.encode(), 1)) > MAX_SIZE:
         return ""
-    html = Player(excerpt).html(extension=Extension(MODULES, STYLE, data))
+    html = Player(excerpt).html(extension=Extension(MODULES, STYLE, data, fallback))
     return html if len(html.encode()) <= MAX_SIZE else ""

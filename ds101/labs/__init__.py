@@ -29,9 +29,12 @@ lab01: 0 of 1 points
 - graded_kernel.py      the kernel that runs a submission during grading
 - results.py            the verdicts and the points of a check
 - report.py             the report that a student reads
-- report_html.py        that report as HTML
+- report_content.py     what that report says
+- report_text.py        its layout in a terminal
+- report_html.py        its layout in a notebook and on a feedback page
 - report_calls.py       the calls and commands that it suggests
 - report_display.py     displaying that report while it grows
+- check_interrupts.py   showing an interrupted check as one line
 - prerequisites.py      the note that tells a student to fix an earlier part first
 - formatting.py         formatting bytes, values and call outcomes for reports
 - name_clashes.py       renaming a student's message type that has the name of one of the harness's

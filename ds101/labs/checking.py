@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from ds101.errors import Mistake
 from ds101.labs.any_design import accepting_any_design as accepting_any_design
+from ds101.labs.check_interrupts import NO_SCORE, interrupt_shown_as
 from ds101.labs.checker import Checker
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
 from ds101.labs.replay_outcome import ReplayPoints
@@ -71,7 +72,7 @@ def judge(
         Mistake: If the lab, a part or the property does not exist, or if `seeds` is less than 1.
     """
     _check_stage_kinds(worlds)
-    with redirect_progress(lambda _: None):
+    with interrupt_shown_as(NO_SCORE), redirect_progress(lambda _: None):
         *_, last = reports(lab, *solution, only=only, effort=Effort(seed, size, replay, worlds, seeds))
     return last[0]
 
@@ -86,6 +87,7 @@ def check(
     seeds: int = 1,
     fresh: bool = False,
     pdb: int | None = None,
+    verbose: bool = False,
 ) -> int:
     """Check a solution, display the report as results arrive, and return the points earned.
 
@@ -107,6 +109,7 @@ def check(
         seeds: The number of consecutive seeds, starting at `seed`, to use for simulated runs and test cases.
         fresh: Whether to delete the saved counterexamples of the selected properties instead of trying them.
         pdb: The number of a step of the replay, at whose beginning to enter `pdb`. The default replay is then "last".
+        verbose: Whether to show the whole report, with every property, the list of steps and all leads.
 
     Returns:
         The total points of the properties that hold. After a replay, a notebook does not display this number, and it
@@ -115,22 +118,24 @@ def check(
     Raises:
         Mistake: If the lab, a part or the property does not exist, if `seeds` is less than 1, if the replay line is
             malformed, or if the solution cannot be pickled or is too large to submit.
+        KeyboardInterrupt: If the check is interrupted. This is shown as one line, without a traceback.
     """
     replay = replay or ("" if pdb is None else LAST)
-    specification, effort = find_lab(lab), Effort(seed, size, replay, seeds=seeds)
-    parts = specification.parts_among(solution)
-    if (recorded := _recorded.get()) is not None:
-        if not replay:  # A replay is not a check of its task.
-            recorded[specification.name].append(Task(parts, only))
-        return 0
-    if is_graded():
-        export_solution(specification, parts)
-        return 0
-    serialize_solution(parts)  # Students must find out before they submit if their solution cannot be exported.
-    saved = SavedCounterexamples(specification, _folder_of_caller())
-    if fresh and not replay:
-        saved.discard(select(specification, parts, only, effort))
-    report = show_report(lab, *solution, only=only, effort=effort, saved=saved, pdb=pdb)
+    with interrupt_shown_as(NO_SCORE):
+        specification, effort = find_lab(lab), Effort(seed, size, replay, seeds=seeds)
+        parts = specification.parts_among(solution)
+        if (recorded := _recorded.get()) is not None:
+            if not replay:  # A replay is not a check of its task.
+                recorded[specification.name].append(Task(parts, only))
+            return 0
+        if is_graded():
+            export_solution(specification, parts)
+            return 0
+        serialize_solution(parts)  # Students must find out before they submit if their solution cannot be exported.
+        saved = SavedCounterexamples(specification, _folder_of_caller())
+        if fresh and not replay:
+            saved.discard(select(specification, parts, only, effort))
+        report = show_report(lab, *solution, only=only, effort=effort, saved=saved, pdb=pdb, verbose=verbose)
     return ReplayPoints(report.points, passed=bool(report)) if replay else report.points
 
 
@@ -152,10 +157,11 @@ def show_report(
     effort: Effort,
     saved: SavedCounterexamples | None = None,
     pdb: int | None = None,
+    verbose: bool = False,
 ) -> Report:
     """Check a solution, and display the report."""
     with closing(reports(lab, *solution, only=only, effort=effort, saved=saved, parallel=True)) as steps:
-        return display_reports(steps, pdb=pdb)
+        return display_reports(steps, pdb=pdb, verbose=verbose)
 
 
 def reports(

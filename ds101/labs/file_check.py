@@ -33,6 +33,7 @@ def check_file(
     command: str = "",
     debugger: Path | None = None,
     pdb: int | None = None,
+    verbose: bool = False,
 ) -> bool:
     """Print the report on a file, followed by the statements that failed or were skipped.
 
@@ -45,6 +46,7 @@ def check_file(
         command: The shell command that the report should suggest for this file. By default, it names the file.
         debugger: The HTML file to which to write the debugger for the failure, if there is one.
         pdb: The number of a step of the replay, at whose beginning to enter `pdb`. The default replay is then "last".
+        verbose: Whether to print the whole report instead of its short form.
 
     Returns:
         Whether every selected property holds. A task that is missing counts only if the file also has an error.
@@ -73,12 +75,14 @@ def check_file(
         loading(path, lab) as loader,
         closing(_combined_reports(loader, empty, wanted, effort, saved)) as steps,
     ):
-        report = display_reports(steps, pdb=pdb)
+        report = display_reports(steps, pdb=pdb, verbose=verbose)
+        if debugger is not None:
+            report = report.investigated()  # The report of a plain mistake has not waited for this.
     if debugger is not None:
         _write_debugger(report, debugger)
     for error in loader.errors:
         print(printable(f"Warning: {error}"), file=sys.stderr)
-    if loader.skipped:
+    if loader.skipped and not report.mistake:
         print(printable(f"Not run: {'; '.join(loader.skipped)}."), file=sys.stderr)
     lost_a_task = bool(loader.errors) and len(report.asked) < len(wanted)
     all_hold = all(report.verdict_of(prop) is Verdict.HOLDS for prop in report.asked)  # Some may be worth no points.

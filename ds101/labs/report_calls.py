@@ -34,9 +34,15 @@ class Calls:
     def check(self, **options: str | int) -> str:
         """Return the call or the command with these options of `check`."""
         if self.command:
-            return " ".join([self.command, *(_flag(name, value) for name, value in options.items())])
-        arguments = (repr(self.lab), *self.parts, *(f"{name}={value!r}" for name, value in options.items()))
-        return f"check({', '.join(arguments)})"
+            return f"{self.command} {self.options(**options)}".rstrip()
+        arguments = (repr(self.lab), *self.parts, self.options(**options))
+        return f"check({', '.join(filter(None, arguments))})"
+
+    def options(self, **options: str | int) -> str:
+        """Return only the flags or the keyword arguments for these options of `check`."""
+        if self.command:
+            return " ".join(_flag(name, value) for name, value in options.items())
+        return ", ".join(f"{name}={value!r}" for name, value in options.items())
 
     def replay(self, line: str) -> str:
         """Return the call or the command that replays a line."""

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from ds101.checks.plain_steps import rows_of
 from ds101.console import printable
 from ds101.host import Display, notebook_display
+from ds101.labs import report_html, report_text
+from ds101.labs.check_interrupts import AFTER_THE_CHECK, interrupt_shown_as
 from ds101.labs.report import Report
 from ds101.labs.specification import Property
 from ds101.processes.progress import redirect_progress
@@ -20,47 +21,51 @@ if TYPE_CHECKING:
 
 REFRESH_INTERVAL = 0.2  # The minimum time in seconds between two progress updates in a notebook.
 INVESTIGATING = "looking for the steps that may have caused the failure"
-ShowReport = Callable[[Report, Property | None], None]  # Receives the report and the property being checked.
 _broken: dict[str, set[str]] = {}  # For each lab, the titles of the properties that failed their most recent check.
 
 
-def display_reports(partial_reports: Iterable[tuple[Report, Property | None]], *, pdb: int | None = None) -> Report:
+def display_reports(
+    partial_reports: Iterable[tuple[Report, Property | None]], *, pdb: int | None = None, verbose: bool = False
+) -> Report:
     """Display a report as it grows, which a notebook does in place and a terminal does at the end.
 
     A failing run is then analyzed, and a notebook also displays its debugger. If `pdb` is given, the report must be
-    about a replay, and `pdb` is entered at that step instead.
+    about a replay, and `pdb` is entered at that step instead. With `verbose`, nothing is left out or folded.
     """
-    latest: list[tuple[Report, Property | None]] = []
+    latest: list[tuple[Report, Property]] = []
 
     def on_progress(message: str) -> None:
         if latest:
-            show(replace(latest[-1][0], progress_message=message), latest[-1][1])
+            screen.show_partial(replace(latest[-1][0], progress_message=message), latest[-1][1])
 
-    with _display() as show, redirect_progress(on_progress):
-        for partial_report, current in partial_reports:
-            report = replace(partial_report, failed_before=_failed_before(partial_report))
-            latest[:] = [(report, current)] if current else []
-            if current is None:
-                report = _finish(report, show, pdb)
-            else:
-                show(report, current)
-    return report
+    with _screen() as screen, redirect_progress(on_progress):
+        try:
+            for partial_report, current in partial_reports:
+                report = replace(partial_report, failed_before=_failed_before(partial_report), verbose=verbose)
+                if current is None:
+                    break  # The solution stays loaded until the caller closes the iterator.
+                latest[:] = [(report, current)]
+                screen.show_partial(report, current)
+        except KeyboardInterrupt:
+            screen.erase()
+            raise
+        latest.clear()
+        with interrupt_shown_as(AFTER_THE_CHECK):
+            return _finish(report, screen, pdb)
 
 
-def _finish(report: Report, show: ShowReport, pdb: int | None) -> Report:
-    """Display the complete report, and then add the leads and the debugger. The solution must still be loaded."""
+def _finish(report: Report, screen: _Notebook | _Terminal, pdb: int | None) -> Report:
+    """Display the complete report, with the leads and the debugger."""
     if not report.replayed:  # One run says nothing about a whole task.
         _broken[report.lab.name] = _broken_in_other_cells(report) | report.broken
-    if pdb is None and report.can_be_debugged:
-        show(replace(report, progress_message=INVESTIGATING), None)
-        try:
+    try:
+        if pdb is None and report.can_be_debugged and not report.mistake:
+            screen.show_verdict(report)
             report = report.investigated()
-        except KeyboardInterrupt:  # The check itself is complete.
-            show(report, None)
-            raise
-    show(report, None)
-    if report.debugger and (display := notebook_display()):
-        display(report.debugger)
+    except KeyboardInterrupt:  # The check itself is complete.
+        screen.show_complete(report)
+        raise
+    screen.show_complete(report)
     if pdb is not None:
         report.enter_pdb(pdb)
     return report
@@ -76,88 +81,133 @@ def _failed_before(report: Report) -> frozenset[str]:
 
 
 @contextmanager
-def _display() -> Iterator[ShowReport]:
-    """Provide a function that displays partial reports, suited to a notebook or a terminal."""
+def _screen() -> Iterator[_Notebook | _Terminal]:
     if display := notebook_display():
-        yield _show_in_place(display)
+        yield _Notebook(display)
         return
     from rich.console import Console
     from rich.progress import Progress
 
     console = Console(stderr=True)
     with Progress(console=console, transient=True, disable=not console.is_terminal) as progress:
-        yield _show_progress(progress)
+        yield _Terminal(progress)
 
 
-def _show_in_place(display: Display) -> ShowReport:
-    """Return a function that keeps one notebook output up to date.
+@dataclass(frozen=True, repr=False)
+class _Output:
+    """One output of a cell, with the text for a frontend that does not display HTML."""
 
-    Once the report contains a diagram, only new results trigger an update, so that the user can study it undisturbed.
-    """
-    handle: Any = None
-    previous: Report | None = None
-    shown_at = 0.0
+    html: str = ""
+    text: str = ""
 
-    def show(report: Report, current: Property | None) -> None:
-        nonlocal handle, previous, shown_at
-        if previous is None:
-            handle = display(report, display_id=True)
-        elif not (
-            current is None or report.findings != previous.findings or report.first != previous.first or _is_due(report)
-        ):
+    def _repr_html_(self) -> str:
+        return self.html
+
+    def __repr__(self) -> str:
+        return self.text
+
+
+class _Notebook:
+    """One output that is kept up to date. The debugger and the folded details follow it when the check ends."""
+
+    def __init__(self, display: Display) -> None:
+        self._display = display
+        self._handle: Any = None
+        self._previous: Report | None = None
+        self._shown_at = 0.0
+
+    def show_partial(self, report: Report, _: Property) -> None:
+        previous = self._previous
+        is_new = previous is None or report.findings != previous.findings or report.first != previous.first
+        # Once a failure is shown, only new results trigger an update, so that the user can study it undisturbed.
+        is_due = not report.has_picture and time.monotonic() - self._shown_at > REFRESH_INTERVAL
+        if is_new or is_due:
+            self._show_in_progress(report)
+            self._previous = report
+            self._shown_at = time.monotonic()
+
+    def show_verdict(self, report: Report) -> None:
+        self._show_in_progress(replace(report, progress_message=INVESTIGATING))
+
+    def show_complete(self, report: Report) -> None:
+        debugger = report.debugger
+        if debugger and debugger.recording.steps and not report.verbose:
+            self._update(_Output(report_html.above_debugger(report), report.text()))
+            self._display(debugger)
+            self._display(_Output(report_html.below_debugger(report)))
             return
+        self._update(report)
+        if debugger and report.verbose:
+            self._display(debugger)
+
+    def erase(self) -> None:
+        if self._handle is not None:
+            self._update(_Output())
+
+    def _show_in_progress(self, report: Report) -> None:
+        if report.can_be_debugged and not (report.verbose or report.mistake):
+            self._update(_Output(report_html.awaiting_debugger(report), report.text()))
         else:
-            handle.update(report)
-        previous, shown_at = report, time.monotonic()
+            self._update(report)
 
-    def _is_due(report: Report) -> bool:
-        return not report.has_picture and time.monotonic() - shown_at > REFRESH_INTERVAL
-
-    return show
-
-
-def _show_progress(progress: Progress) -> ShowReport:
-    """Return a function that shows a progress bar with the first failure above it, and finally prints the report.
-
-    A failure from a saved counterexample is printed in full at once, and is not repeated in the report.
-    """
-    task = progress.add_task("", total=None)
-    announced = ""
-    printed: list[str] = []
-    notes_printed: int | None = None  # The number of notes in the details, once those have been printed.
-
-    def print_new(*parts: str) -> None:
-        progress.live.stop()  # A running progress bar would wrap the text and send it to standard error.
-        for part in parts:
-            if part and part not in printed:
-                print(printable(f"\n{part}" if printed else part), flush=True)
-                printed.append(part)
-
-    def show(report: Report, current: Property | None) -> None:
-        nonlocal announced, notes_printed
-        if current and report.first != announced:
-            announced = report.first
-            if report.from_saved:
-                print_new(f"{report.lab.name}: {current.display_name} is still broken.", report.details())
-                notes_printed = _count_notes(report)
-                progress.start()
-            elif not progress.disable:
-                line = f"{report.lab.property(announced).display_name}: {report.findings[announced].headline}"
-                progress.console.print(line, markup=False, highlight=False)
-        description = f"{current.display_name}  {report.progress_message}" if current else report.progress_message
-        progress.update(task, completed=len(report.findings), total=len(report.asked), description=description)
-        if current is None and report.progress_message:
-            print_new(report.summary())
-            progress.start()
-        elif current is None:
-            # The details of a saved failure are worth repeating only if the analysis has added hidden notes to them.
-            is_known = notes_printed is not None and _count_notes(report) <= notes_printed
-            details = "" if is_known else report.details()
-            print_new(report.summary(), details, report.leads(), report.advice())
-
-    return show
+    def _update(self, output: Report | _Output) -> None:
+        if self._handle is None:
+            self._handle = self._display(output, display_id=True)
+        else:
+            self._handle.update(output)
 
 
-def _count_notes(report: Report) -> int:
-    """Return the number of notes among the steps of the explained failure."""
-    return sum(row.kind == "log" for row in rows_of(report.findings[report.first].steps))
+class _Terminal:
+    """A progress bar with the first failure above it, which the report follows."""
+
+    def __init__(self, progress: Progress) -> None:
+        self._progress = progress
+        self._task = progress.add_task("", total=None)
+        self._announced = ""
+        self._printed: list[str] = []
+
+    def show_partial(self, report: Report, current: Property) -> None:
+        if report.first != self._announced:
+            self._announced = report.first
+            self._announce(report)
+        self._show_progress(report, f"{current.display_name}  {report.progress_message}")
+
+    def show_verdict(self, report: Report) -> None:
+        self._print([report.summary()] if report.verbose else report_text.short_verdict(report))
+        self._show_progress(report, INVESTIGATING)
+        self._progress.start()
+
+    def show_complete(self, report: Report) -> None:
+        if report.verbose:
+            self._print([report.summary(), report.details(), report.leads(), report.advice()])
+        elif report.mistake:
+            self._print([report.mistake])
+        else:
+            self._print([*report_text.short_verdict(report), *report_text.short_evidence(report)])
+
+    def erase(self) -> None:
+        """Do nothing: the progress bar removes itself, and no score has been printed."""
+
+    def _announce(self, report: Report) -> None:
+        """Name the first failure at once, because the other properties can take much longer."""
+        if report.mistake or report.todo:
+            return
+        name = report.lab.property(report.first).display_name
+        if report.from_saved:
+            self._print([f"{report.lab.name}: {name} is still broken."])
+            self._progress.start()
+        elif not self._progress.disable:
+            line = f"{name}: {report.findings[report.first].headline}"
+            self._progress.console.print(line, markup=False, highlight=False)
+
+    def _show_progress(self, report: Report, description: str) -> None:
+        done = len(report.findings)
+        self._progress.update(self._task, completed=done, total=len(report.asked), description=description)
+
+    def _print(self, paragraphs: Iterable[str]) -> None:
+        """Print the paragraphs that have not been printed yet."""
+        self._progress.live.stop()  # A running progress bar would wrap the text and send it to standard error.
+        for paragraph in paragraphs:
+            if paragraph and paragraph not in self._printed:
+                print(printable(f"\n{paragraph}" if self._printed else paragraph), flush=True)
+                self._printed.append(paragraph)

@@ -46,11 +46,13 @@ class Extension:
         modules: JavaScript files that follow the player's own. If they define `extend(view)`, it is called once.
         style: A stylesheet that is added to the player's shadow root.
         data: JSON data, which the modules find in `view.run.tape.extension`.
+        fallback: HTML that is shown above the static diagram if scripts cannot run, as in an untrusted notebook.
     """
 
     modules: tuple[Path, ...]
     style: Path
     data: Mapping[str, Any]
+    fallback: str = ""
 
 
 def row_numbers(trace: Events) -> dict[str, int]:
@@ -103,10 +105,11 @@ class Player:
         picture = base64.b64encode(_compact(spacetime(self._trace, last=FALLBACK_MESSAGES)).encode()).decode()
         alt_text = escape(as_text(self._trace, at_most=FALLBACK_MESSAGES), quote=True)
         link = f' data-live="{live}"' if live else ""
+        fallback = extension.fallback if extension else ""
         return (
             f'<div class="ds101-player" data-lm-suppress-shortcuts="true" data-version="{version}" '
-            f'data-tape="{_packed(data)}"{link}><img src="data:image/svg+xml;base64,{picture}" alt="{alt_text}" '
-            f'style="max-width:100%;height:auto"></div><script>{loader}</script>'
+            f'data-tape="{_packed(data)}"{link}>{fallback}<img src="data:image/svg+xml;base64,{picture}" '
+            f'alt="{alt_text}" style="max-width:100%;height:auto"></div><script>{loader}</script>'
         )
 
 
