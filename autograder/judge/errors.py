@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from autograder.inside.protocol import Raised
-from autograder.judge.untrusted_text import printable, trusted_location
+from autograder.judge.untrusted_text import printable, trusted_kind, trusted_location
 from ds101.errors import CrashKind, Ds101Error
 from ds101.model.crashes import RelayedError
 from ds101.world.watchdog import HandlerStuck
 
 MAX_NAME = 80  # characters
-# Only the judge can know that a sandbox was lost or that the lab has a bug, and either would excuse the solution.
-SANDBOX_KINDS = frozenset(CrashKind) - {CrashKind.SANDBOX_LOST, CrashKind.LAB_BUG}
 
 
 class SandboxLost(Ds101Error, RuntimeError):
@@ -38,7 +36,7 @@ def to_local_error(raised: Raised) -> RemoteError:
     error = error_type(printable(raised.message))
     location = trusted_location(raised.location)
     error.__ds101_places__ = [location] if location else []
-    error.crash_kind = raised.kind if raised.kind in SANDBOX_KINDS else CrashKind.EXCEPTION
+    error.crash_kind = trusted_kind(raised.kind)
     error.remedy = printable(raised.remedy)
     error.subject = printable(raised.subject[:MAX_NAME])
     return error

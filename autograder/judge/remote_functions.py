@@ -13,7 +13,7 @@ from autograder.inside.protocol import Run
 from autograder.judge.connection import HANDLER_TIMEOUT, STARTUP_TIMEOUT, Connection, socket_path
 from autograder.judge.connection_cache import connect_for_calls
 from autograder.judge.errors import HandlerStuck, ProtocolError, SandboxExited, SandboxLost, to_local_error
-from autograder.judge.untrusted_text import MAX_KINDS, printable, trusted_location
+from autograder.judge.untrusted_text import MAX_KINDS, printable, trusted_kind, trusted_location
 from autograder.judge.values import decode_plain
 from ds101.errors import NodeError, Timeout
 from ds101.labs.isolated_call import Died, Outcome, Raised, Returned, TimedOut
@@ -79,7 +79,9 @@ class SandboxRunner:
 def to_outcome(raised: RaisedInside) -> Raised:
     """Convert an error from a sandbox to a sanitized outcome."""
     class_names = tuple(map(printable, raised.class_names[:MAX_KINDS])) or ("Exception",)
-    return Raised(class_names, printable(raised.message), trusted_location(raised.location), printable(raised.module))
+    message, module, remedy, subject = map(printable, (raised.message, raised.module, raised.remedy, raised.subject))
+    location = trusted_location(raised.location)
+    return Raised(class_names, message, location, module, trusted_kind(raised.kind).value, remedy, subject)
 
 
 class SandboxedProcess:

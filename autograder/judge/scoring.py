@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -28,7 +27,7 @@ from autograder.judge.sandbox_pool import SandboxPool, Start
 from autograder.judge.solution import Solution, make_stubs
 from autograder.judge.time_limit import OutOfTime, time_limit
 from autograder.judge.untrusted_text import printable, trust_sources
-from ds101.errors import Ds101Error, LaunchError
+from ds101.errors import Crash, CrashKind, Ds101Error, LaunchError
 from ds101.labs import judge
 from ds101.labs.borrowed_code import NOTICE, borrowed_by
 from ds101.labs.course_points import using_points
@@ -45,7 +44,6 @@ NOT_REACHED = (
 )
 INTERNAL_ERROR = "The autograder failed with an internal error ({}). This needs manual review."
 NO_REQUIRED_BEHAVIOR = "The solution never showed any of the behavior that this task requires."
-MISSING_MODULE = re.compile(r"ModuleNotFoundError: (?:No module named|cannot import name) '([\w.]+)'")
 NOT_INSTALLED = "The solution needs {}, which is not installed on the grading machine."
 NOT_INSPECTED = "The solution could not be inspected for library code that solves the task."
 MAX_ERROR_LENGTH = 300  # characters
@@ -99,7 +97,7 @@ def judge_in_pool(
                 return needs_manual_review(question, f"The check did not receive {', '.join(missing)}. {NOT_REACHED}")
             borrowed = _borrowed_code(pool, question)
             report = judge(question.lab, *parts.values(), only=question.only, seed=question.seed, size=question.size)
-            grade = _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)))
+            grade = _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)), report)
         if borrowed and (grade.points != 0 or borrowed != NOT_INSPECTED):
             return held(grade, borrowed)
         return hold_unless_confirmed(grade, report, pool, question, solution, deadline=started + seconds)
@@ -131,10 +129,12 @@ def _borrowed_code(pool: SandboxPool, question: Question) -> str:
     return ""
 
 
-def _check_packages(grade: QuestionGrade) -> QuestionGrade:
+def _check_packages(grade: QuestionGrade, report: Report) -> QuestionGrade:
     """Hold the grade for manual review if the solution needs a package that is not installed."""
-    if missing := MISSING_MODULE.search(grade.text):
-        return replace(grade, points=None, reason=NOT_INSTALLED.format(missing[1]), retryable=False)
+    for result in report.findings.values():
+        crash = result.evidence
+        if isinstance(crash, Crash) and crash.kind is CrashKind.MISSING_MODULE:
+            return replace(grade, points=None, reason=NOT_INSTALLED.format(crash.subject), retryable=False)
     return grade
 
 

@@ -6,6 +6,7 @@ import linecache
 import re
 from collections.abc import Mapping
 
+from ds101.errors import CrashKind
 from ds101.model.source_location import SourceLocation
 
 MAX_SHOWN = 2_000  # characters per value
@@ -39,3 +40,9 @@ def trusted_location(location: SourceLocation | None) -> SourceLocation | None:
     if location is None or location[0] not in _trusted_files or not 0 < location[1] < MAX_LINES:
         return None
     return location[0], location[1], printable(location[2])
+
+
+def trusted_kind(kind: object) -> CrashKind:
+    """Return the kind of crash that a sandbox reported, unless it is invalid or would excuse the solution."""
+    judges_own = (CrashKind.SANDBOX_LOST, CrashKind.LAB_BUG)
+    return next((known for known in CrashKind if known == kind and known not in judges_own), CrashKind.EXCEPTION)

@@ -10,6 +10,7 @@ Role.LEADER
 from __future__ import annotations
 
 import struct
+import zlib
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -17,7 +18,7 @@ from typing import Any
 import msgspec
 
 from autograder.judge.errors import ProtocolError
-from autograder.judge.untrusted_text import MAX_KINDS, printable, trusted_location
+from autograder.judge.untrusted_text import MAX_KINDS, MAX_SHOWN, printable, trusted_kind, trusted_location
 from ds101.errors import Mistake
 from ds101.labs.isolated_call import Died, OpaqueObject, Raised, Returned, TimedOut
 from ds101.model.messages import Message, Timer
@@ -46,6 +47,11 @@ class Opaque:
 
 def opaque(data: bytes, text: str) -> Opaque:
     """Create an `Opaque` value whose text is safe to display."""
+    if len(text) > MAX_SHOWN:
+        # Changes are detected by comparing texts, so a checksum stands in for the part that is left out.
+        checksum = zlib.crc32(text.encode(errors="replace"))
+        kept = MAX_SHOWN // 3
+        text = f"{text[:kept]}…(checksum {checksum:08x})…{text[-kept:]}"
     return Opaque(data, printable(text))
 
 
@@ -225,9 +231,16 @@ def _outcome(kind: Any, fields: Any) -> Any:
     match outcome:
         case Returned():
             return outcome
-        case Raised(kinds=(str(), *_) as kinds, message=str(message), place=place, module=str(module)):
-            location = trusted_location(msgspec.convert(place, SourceLocation | None))
-            return Raised(tuple(map(printable, kinds[:MAX_KINDS])), printable(message), location, printable(module))
+        case Raised(kinds=(str(), *_), message=str(), module=str(), remedy=str(), subject=str()):
+            return Raised(
+                tuple(map(printable, outcome.kinds[:MAX_KINDS])),
+                printable(outcome.message),
+                trusted_location(msgspec.convert(outcome.place, SourceLocation | None)),
+                printable(outcome.module),
+                trusted_kind(outcome.kind).value,
+                printable(outcome.remedy),
+                printable(outcome.subject),
+            )
         case TimedOut(after=float() | int()):
             return outcome
         case Died(exit_code=int()):

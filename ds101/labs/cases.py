@@ -20,6 +20,7 @@ from ds101.errors import LaunchError, Mistake, NodeError
 from ds101.host import IN_BROWSER
 from ds101.labs.replay_outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
+from ds101.model.crashes import crash_in
 from ds101.shrink import shrink
 from ds101.verdict import Verdict
 
@@ -91,7 +92,7 @@ def _check_property(prop: Property, parts: Parts, effort: Effort, verbose: bool)
             cases_by_seed = (prop.data["cases"](random, effort.size) for random in effort.generators(prop.title))
             return _search(prop, trial, chain.from_iterable(cases_by_seed))
     except (Mistake, NodeError) as error:  # The part could not be pickled, or it crashed while it was being loaded.
-        return broken(str(error), rule=LOADS)
+        return broken(str(error), evidence=crash_in(error), rule=LOADS)
     except (LaunchError, OSError) as error:  # The check's own sockets, files or processes failed.
         reason = f"The check could not be completed on this machine ({error}). Run it again."
         return inconclusive(reason) if replayed is None else not_applicable(reason)

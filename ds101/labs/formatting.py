@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
+from ds101.checks.result import CheckResult
+from ds101.errors import Crash, CrashKind
 from ds101.labs.isolated_call import Died, Outcome, Raised, Returned, TimedOut
-from ds101.model.source_location import format_location
+from ds101.model.source_location import format_location, is_user_code
+from ds101.verdict import Verdict
 
 MAX_BYTES = 16  # Longer byte strings are truncated.
 MAX_CHARACTERS = 40  # Values with a longer repr are truncated.
@@ -59,3 +63,17 @@ def format_outcome(outcome: Outcome, value: Callable[[object], str] = format_val
             return f"had not returned after {after:g} s"
         case Died(code):
             return f"terminated its process (exit code {code})"
+
+
+def with_crash(result: CheckResult, crash: Crash | None) -> CheckResult:
+    """Put the student's line before the headline of a failure that an exception caused, and the remedy after it.
+
+    The result is brief if these lines explain the exception without the run that led to it.
+    """
+    if crash is None or result.verdict is not Verdict.BROKEN:
+        return result
+    if crash.location is None or not is_user_code(crash.location[0]):
+        return replace(result, evidence=crash)
+    lines = [format_location(crash.location), result.headline, crash.remedy]
+    is_plain = crash.kind in (CrashKind.SLIP, CrashKind.MISSING_MODULE)
+    return replace(result, headline="\n".join(filter(None, lines)), evidence=crash, brief=is_plain)

@@ -21,8 +21,9 @@ from multiprocessing import AuthenticationError
 from multiprocessing.connection import Connection
 from typing import Any, NoReturn, Protocol
 
-from ds101.errors import LaunchError, NodeError
-from ds101.model.source_location import SourceLocation, is_user_code, user_frames
+from ds101.errors import Crash, CrashKind, LaunchError, NodeError
+from ds101.model.crashes import crash_of
+from ds101.model.source_location import SourceLocation
 from ds101.model.state import IMMUTABLE
 from ds101.processes import Process, spawn
 from ds101.processes.authentication import accept_authenticated, connect_authenticated, new_key
@@ -57,12 +58,23 @@ class Raised:
         message: The exception's message.
         place: The innermost line of the student's code in the traceback, if there is one.
         module: The module that defines the exception's class.
+        kind: The value of a `CrashKind`, as a plain string that a sandbox can send.
+        remedy: A sentence that suggests a fix, if one is known.
+        subject: The module that could not be imported, if that is what went wrong.
     """
 
     kinds: tuple[str, ...]
     message: str
     place: SourceLocation | None
     module: str = "builtins"
+    kind: str = CrashKind.EXCEPTION.value
+    remedy: str = ""
+    subject: str = ""
+
+    @property
+    def crash(self) -> Crash:
+        """The same facts as a `Crash`, which names no node."""
+        return Crash("", self.kinds[0], self.message, self.place, CrashKind(self.kind), self.remedy, self.subject)
 
     def is_a(self, kind: type[BaseException]) -> bool:
         return kind.__name__ in self.kinds
@@ -93,8 +105,8 @@ Outcome = Returned | Raised | TimedOut | Died
 def capture_error(error: BaseException) -> Raised:
     """Convert an exception to a picklable value that refers only to the student's own code."""
     kinds = tuple(kind.__name__ for kind in type(error).__mro__)
-    frames = [place for place in user_frames(error) if is_user_code(place[0])]
-    return Raised(kinds, str(error), frames[-1] if frames else None, type(error).__module__)
+    crash, module = crash_of("", error), type(error).__module__
+    return Raised(kinds, crash.message, crash.location, module, crash.kind.value, crash.remedy, crash.subject)
 
 
 class RemoteRunner(Protocol):

@@ -21,8 +21,9 @@ HOOK_NAME = "__ds101_bind_placeholders__"
 class MissingPackage:
     """A placeholder for a name that could not be imported. Using it raises `ModuleNotFoundError`."""
 
-    def __init__(self, message: str) -> None:
+    def __init__(self, message: str, module: str | None = None) -> None:
         self.__dict__["_message"] = message
+        self.__dict__["_module"] = module
 
     def __getattr__(self, name: str) -> Any:
         if name[:2] == "__":
@@ -30,10 +31,10 @@ class MissingPackage:
         self()
 
     def __call__(self, *_: Any, **__: Any) -> NoReturn:
-        raise ModuleNotFoundError(self.__dict__["_message"])
+        raise ModuleNotFoundError(self.__dict__["_message"], name=self.__dict__["_module"])
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return MissingPackage, (self.__dict__["_message"],)
+        return MissingPackage, (self.__dict__["_message"], self.__dict__["_module"])
 
 
 class _ImportGuard(ast.NodeTransformer):
@@ -67,9 +68,10 @@ def _try(statement: ast.stmt, names: list[str], error: str = "ImportError") -> a
 
 def bind_placeholders(namespace: dict[str, Any], names: list[str]) -> None:
     """Print a warning and bind each name to a `MissingPackage`. Call this while the import error is being handled."""
-    message = str(sys.exc_info()[1])
-    print(WARNING.format(message), file=sys.stderr)
-    namespace.update({name: MissingPackage(message) for name in names})
+    error = sys.exc_info()[1]
+    print(WARNING.format(error), file=sys.stderr)
+    module = error.name if isinstance(error, ModuleNotFoundError) else None
+    namespace.update({name: MissingPackage(str(error), module or name) for name in names})
 
 
 def install_import_guard() -> None:

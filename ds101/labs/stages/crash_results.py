@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, Requirement, broken, to_do
-from ds101.errors import Crash, CrashKind, MessageStorm, Mistake, TooMuchSentError
+from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
+from ds101.labs.formatting import with_crash
 from ds101.model.crashes import crash_in, node_error
-from ds101.model.source_location import format_location, is_user_code
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
 VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
@@ -31,8 +31,6 @@ WELL_TYPED_MESSAGES = Requirement(
     "Each field of a message has its declared type.",
     "Where does the sender get the value of that field, and are the arguments in the right order?",
 )
-
-
 RULES = {
     CrashKind.MISTAKE: FOLLOWS_API,
     CrashKind.STUCK: HANDLER_RETURNS,
@@ -53,25 +51,11 @@ def explain_crash(error: BaseException) -> CheckResult:
         return to_do(crash.message)
     if crash.kind is CrashKind.PROTOCOL_VIOLATION:
         return breaking(ALLOWED_MESSAGES, f"{crash.message.removesuffix('.')}.")
-    return replace(
-        broken(crash_headline(crash), rule=RULES.get(crash.kind, NO_EXCEPTION)),
-        evidence=crash,
-        hint=LOOP_HINT if crash.kind is CrashKind.STUCK else FIX_CRASH_FIRST,
-        brief=crash.kind in (CrashKind.SLIP, CrashKind.MISSING_MODULE) and _has_students_line(crash),
-    )
-
-
-def crash_headline(crash: Crash) -> str:
-    """Describe a crash in up to three lines: the student's line, the exception and the remedy."""
-    if crash.location is None or not _has_students_line(crash):
-        return str(node_error(crash))
-    lines = [format_location(crash.location), str(node_error(replace(crash, location=None))), crash.remedy]
-    return "\n".join(filter(None, lines))
-
-
-def _has_students_line(crash: Crash) -> bool:
-    return crash.location is not None and is_user_code(crash.location[0])
+    result = broken(str(node_error(replace(crash, location=None))), rule=RULES.get(crash.kind, NO_EXCEPTION))
+    hint = LOOP_HINT if crash.kind is CrashKind.STUCK else FIX_CRASH_FIRST
+    return with_crash(replace(result, hint=hint), crash)
 
 
 def breaking(rule: Requirement, headline: str) -> CheckResult:
+    """Return the result of a run that breaks one of the rules above, with that rule's hint."""
     return replace(broken(headline, rule=rule), hint=rule.hint)

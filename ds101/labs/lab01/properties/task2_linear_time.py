@@ -15,7 +15,7 @@ from ds101.labs.formatting import format_outcome
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned, TimedOut
 from ds101.labs.lab01.given import LIMIT
 from ds101.labs.lab01.harness.timing_noise import broken_unless_busy
-from ds101.labs.lab01.properties.common import CALL_TIMEOUT, unwritten
+from ds101.labs.lab01.properties.common import CALL_TIMEOUT, unwritten, with_exception
 from ds101.labs.lab01.scenarios.streams import Stream, cut_every
 from ds101.labs.specification import property_of
 from ds101.verdict import Verdict
@@ -159,5 +159,5 @@ def _failure(case: Load, outcome: Outcome) -> CheckResult:
     return (
         broken_unless_busy(headline, [], LINEAR_TIME)
         if isinstance(outcome, TimedOut)
-        else broken(headline, rule=DECODES_LONG_STREAMS)
+        else with_exception(broken(headline, rule=DECODES_LONG_STREAMS), outcome)
     )

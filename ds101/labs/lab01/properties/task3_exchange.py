@@ -19,7 +19,7 @@ from ds101.labs.lab01.harness.reference_parts import frame
 from ds101.labs.lab01.harness.slicing_relay import sliced
 from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_busy
 from ds101.labs.lab01.partial_socket import PartialSocket
-from ds101.labs.lab01.properties.common import briefly, raised, unwritten
+from ds101.labs.lab01.properties.common import briefly, raised, unwritten, with_exception
 from ds101.labs.lab01.properties.substitution import DependentPart, with_correct_dependencies
 from ds101.labs.lab01.scenarios.connections import (
     REPLY,
@@ -136,7 +136,9 @@ def complete_reply(client: Client, case: Conversation) -> CheckResult:
         if actual != correct:
             headline = f"The peer replied {format_value(correct)}, but exchange returned {format_value(actual)}."
             return broken_unless_busy(headline, steps, rule)
-    return broken_unless_busy(f"exchange should return the peer's reply, but it {briefly(outcome)}.", steps, rule)
+    return with_exception(
+        broken_unless_busy(f"exchange should return the peer's reply, but it {briefly(outcome)}.", steps, rule), outcome
+    )
 
 
 def _rule_behind(received: bytes, messages: Sequence[str]) -> Requirement:
@@ -177,13 +179,16 @@ def complete_send(client: Client, case: SlowReader) -> CheckResult:
         f"the peer {progress}",
     ]
     if len(received) < case.size + 4:
-        return broken_unless_busy(f"The peer {progress}.", steps, SENDS_WHOLE_FRAME)
+        return with_exception(broken_unless_busy(f"The peer {progress}.", steps, SENDS_WHOLE_FRAME), outcome)
     if received != frame(message):
         return broken_unless_busy(
             "The bytes that the peer received differ from the message's frame.", steps, SENDS_UNCHANGED
         )
     if outcome != Returned(REPLY):
-        return broken_unless_busy(f"The peer replied {REPLY!r}, but exchange {briefly(outcome)}.", steps, RETURNS_REPLY)
+        return with_exception(
+            broken_unless_busy(f"The peer replied {REPLY!r}, but exchange {briefly(outcome)}.", steps, RETURNS_REPLY),
+            outcome,
+        )
     return holds(steps=steps)
 
 
@@ -219,4 +224,6 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
     if outcome == Returned(REPLY) if case.size == len(reply) else raised(outcome, Truncated) or is_reset_error:
         return holds(steps=steps)
     rule = RETURNS_REPLY if case.size == len(reply) else DETECTS_DISCONNECT
-    return broken_unless_busy(f"exchange should {expectation}, but it {briefly(outcome)}.", steps, rule)
+    return with_exception(
+        broken_unless_busy(f"exchange should {expectation}, but it {briefly(outcome)}.", steps, rule), outcome
+    )

@@ -12,7 +12,7 @@ from functools import partial
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
 from ds101.draw.text_format import counted
 from ds101.errors import CrashKind, NodeError, Timeout
-from ds101.labs.formatting import format_bytes, format_value
+from ds101.labs.formatting import format_bytes, format_value, with_crash
 from ds101.labs.lab01.given import LIMIT, Address, hosted
 from ds101.labs.lab01.harness.peers import (
     AMPLE_TIMEOUT,
@@ -29,7 +29,7 @@ from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_b
 from ds101.labs.lab01.properties.substitution import DependentPart, with_correct_dependencies
 from ds101.labs.lab01.scenarios.connections import HELLO, BadClient, Session, bad_clients, sessions
 from ds101.labs.specification import property_of
-from ds101.labs.stages.crash_results import crash_headline
+from ds101.model.crashes import node_error
 from ds101.processes import Process
 
 STILL_OPEN = f"the connection is still open after {STALL_TIMEOUT:g} s"
@@ -88,8 +88,8 @@ def server_failure(process: Process, symptom: str, steps: list[str], rule: Requi
             crash = error.crash
             if crash is not None and crash.kind is CrashKind.NOT_YET:
                 return to_do(crash.message)
-            cause = crash_headline(replace(crash, node="Your server")) if crash else str(error)
-            return broken(f"{cause}\n{symptom}", steps, crash, rule=NO_EXCEPTION)
+            cause = node_error(replace(crash, location=None)) if crash else error
+            return with_crash(broken(f"{symptom} Your {cause}", steps, rule=NO_EXCEPTION), crash)
         return broken(f"{symptom} serve had returned, but it must run forever.", steps, rule=NEVER_RETURNS)
     return broken_unless_busy(symptom, steps, rule)
 
