@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 # reused for something else. autograder/former_names.py adds the grader's entries to both tables.
 MODULES: dict[str, str] = {
     "ds101.node": "ds101.model.node",
+    "ds101.debugger.values": "ds101.model.stable_text",
     "ds101.messages": "ds101.model.messages",
     "ds101.wire": "ds101.model.field_codecs",
     "ds101.state": "ds101.model.state",
@@ -45,6 +46,7 @@ MODULES: dict[str, str] = {
 }
 # Maps "module.old_name" to "module.current_name". The module on the left may have an old path or a current one.
 ATTRIBUTES: dict[str, str] = {
+    "ds101.debugger.values.readable": "ds101.model.stable_text.stable_repr",
     "ds101.explorer.actor.Refused": "ds101.model.field_codecs.DecodeError",
     "ds101.explorer.actor.Actor": "ds101.explorer.transitions.TransitionTable",
     "ds101.explorer.actor.Outcome": "ds101.explorer.transitions.LocalTransition",

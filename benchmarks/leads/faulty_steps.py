@@ -11,10 +11,11 @@ from typing import Any
 
 import cloudpickle
 
-from ds101.debugger.values import readable
 from ds101.labs.specification import Parts
+from ds101.labs.stages import ModelCheckStage
 from ds101.labs.stages.replay import Replay, parse_replay
 from ds101.model.node import Node, attributes_of, handler_for, new_node, start_node
+from ds101.model.stable_text import stable_repr
 from ds101.model.storage import Storage
 from ds101.world.effects import Logged, Saved
 from ds101.world.handler_run import NodeContext
@@ -40,7 +41,7 @@ def faulty_events(replay: Replay, line: str, buggy: Parts, reference: Parts) -> 
 
 
 def _classes_of(replay: Replay) -> dict[str, type[Node]]:
-    if replay.runtime == "order":
+    if isinstance(replay.stage, ModelCheckStage):
         return classes_by_name(replay.nodes, replay.stage.n)
     return replay.trial().classes(replay.nodes)
 
@@ -89,14 +90,16 @@ def _behavior(call: HandlerCall, node_class: type[Node], renamed: Mapping[type, 
         return (type(error).__name__,)
     effects = sorted(repr(effect) for effect in context.effects if not isinstance(effect, Logged | Saved))
     changed = {
-        key for key in {*stored, *context.storage} if readable(stored.get(key)) != readable(context.storage.get(key))
+        key
+        for key in {*stored, *context.storage}
+        if stable_repr(stored.get(key)) != stable_repr(context.storage.get(key))
     }
     # A crash between two writes makes their order matter.
     writes = dict.fromkeys(
         effect.key for effect in context.effects if isinstance(effect, Saved) and effect.key in changed
     )
-    state = {name: readable(value) for name, value in attributes_of(node).items()}
-    return state, readable(dict(context.storage)), effects, list(writes)
+    state = {name: stable_repr(value) for name, value in attributes_of(node).items()}
+    return state, stable_repr(dict(context.storage)), effects, list(writes)
 
 
 def _copy(value: Any, renamed: Mapping[type, type]) -> Any:

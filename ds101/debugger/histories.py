@@ -13,7 +13,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from ds101.debugger.stops import Stop
-from ds101.debugger.values import readable
+from ds101.model.stable_text import stable_repr
 
 History = list[tuple[int, str | None]]  # The index of a stop, and the value after it. None means that there is none.
 
@@ -60,7 +60,7 @@ def _assignments(stop: Stop, state: Mapping[Variable, str]) -> dict[Variable, st
 
 def call_text(name: str, fields: Mapping[str, Any]) -> str:
     """Return the full text of a message or a timer, given its fields in their JSON form."""
-    return f"{name}({', '.join(f'{field}={readable(value)}' for field, value in fields.items())})"
+    return f"{name}({', '.join(f'{field}={stable_repr(value)}' for field, value in fields.items())})"
 
 
 def visible_part(history: History, kept: Sequence[int]) -> History:

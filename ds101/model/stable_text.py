@@ -1,12 +1,32 @@
-"""The text of a value, without the details that differ between processes: memory addresses and the order of sets."""
+"""The text of a value in traces and in the debugger. It depends on neither memory addresses nor the order of sets.
+
+>>> class Peer:
+...     def __init__(self):
+...         self.acked, self.waiting = {2, 1}, deque()
+>>> stable_repr({"n2": Peer()})
+"{'n2': Peer(acked={1, 2}, waiting=[])}"
+
+A change is detected by comparing texts, so the text of a helper object must show all of its attributes. If its own
+`__repr__` leaves one out, the attributes are listed instead.
+"""
 
 from __future__ import annotations
 
 import re
+import sys
+from collections import deque
+from collections.abc import Collection, Iterable, Mapping
+from enum import Enum
+from functools import lru_cache
+from types import SimpleNamespace
 from typing import Any
 
-from ds101.model.state import IMMUTABLE, sets_within
+from ds101.model.source_location import is_user_code
+from ds101.model.state import IMMUTABLE, own_slots, sets_within
 
+MAX_PARTS = 100_000  # The number of items and attributes of one value that are shown.
+MAX_DEPTH = 80  # Deeper parts, such as the tail of a linked list, would exceed Python's recursion limit.
+_BUILT_IN = frozenset({dict, list, tuple, set, frozenset, deque})
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
 # Requiring the closing angle bracket preserves user data such as "a write at 0x10".
 _END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")
@@ -18,22 +38,164 @@ def without_addresses(text: str) -> str:
 
 
 def stable_repr(value: Any) -> str:
-    """Return a repr with sorted sets and without memory addresses, so that a value looks the same in every run.
+    """Return a repr that is the same in every run, and that shows the contents of helper objects."""
+    try:
+        return repr(value) if type(value) in IMMUTABLE else _Writer().text(value)
+    except Exception as error:  # The user's code may fail, which must not end the run.
+        return _failure(value, error)
 
-    >>> stable_repr({"b": {"n2", "n1"}})
-    "{'b': {'n1', 'n2'}}"
+
+def members_of(value: Any) -> dict[str, Any]:
+    """Return the attributes of an object, or the fields of a named tuple."""
+    kind: type = type(value)
+    declared = {name: getattr(value, name) for name in _declared_names(kind) if hasattr(value, name)}
+    return declared | getattr(value, "__dict__", {})
+
+
+@lru_cache(maxsize=256)
+def is_helper_class(kind: Any) -> bool:
+    """Return whether the state of an instance is in its attributes. Otherwise, a library's repr describes it."""
+    if issubclass(kind, Enum | type):
+        return False
+    is_dataclass = hasattr(kind, "__dataclass_params__") and kind.__dataclass_params__.repr
+    is_record = is_dataclass or hasattr(kind, "_fields") or hasattr(kind, "__ds101_value__") or kind is SimpleNamespace
+    if is_record or kind.__repr__ is object.__repr__:
+        return True
+    package = kind.__module__.partition(".")[0]
+    if package in sys.stdlib_module_names or package in ("ds101", "autograder"):
+        return False
+    file = getattr(sys.modules.get(kind.__module__), "__file__", None)
+    return file is None or is_user_code(file)
+
+
+class _Writer:
+    """The text of one value.
+
+    Detecting cycles is not enough, because the number of paths among objects that refer to each other is exponential.
+    The attributes of each object are therefore listed only once.
+
+    Args:
+        levels: If given, write a sort key instead, which lists the attributes of this many levels of objects.
     """
-    if type(value) in IMMUTABLE:
-        return repr(value)
-    if isinstance(value, set | frozenset):
-        return f"{{{', '.join(sorted(map(stable_repr, value)))}}}" if value else "{}"
-    if type(value) is dict:
-        return f"{{{', '.join(f'{stable_repr(key)}: {stable_repr(item)}' for key, item in value.items())}}}"
-    if type(value) in (list, tuple):
-        inside = ", ".join(map(stable_repr, value))
-        comma = "," if type(value) is tuple and len(value) == 1 else ""
-        return f"[{inside}]" if type(value) is list else f"({inside}{comma})"
-    return _END_OF_DEFAULT_REPR.sub(">", _repr_with_sorted_sets(value))
+
+    def __init__(self, levels: int | None = None) -> None:
+        self._levels = levels
+        self._parts_left = MAX_PARTS
+        self._parents: set[int] = set()
+        self._listed: dict[int, Any] = {}  # Holding an object keeps its `id` from being reused.
+        self._departures = 0  # The number of parts so far for which `repr` would not do.
+
+    def text(self, value: Any) -> str:
+        if type(value) in IMMUTABLE:
+            return repr(value)
+        if id(value) in self._parents or len(self._parents) > MAX_DEPTH:
+            self._departures += 1
+            return "..."
+        self._parents.add(id(value))
+        text = self._collection(value) if type(value) in _BUILT_IN else self._object(value)
+        self._parents.remove(id(value))
+        return text
+
+    def _collection(self, value: Any) -> str:
+        if isinstance(value, Mapping):
+            return f"{{{self._joined(f'{self.text(key)}: {self.text(item)}' for key, item in value.items())}}}"
+        if isinstance(value, set | frozenset):  # An empty set is `{}`, as it is in stored traces.
+            return f"{{{self._joined(self._set_items(value))}}}"
+        items = self._joined(map(self.text, value))
+        if isinstance(value, tuple):
+            return f"({items},)" if len(value) == 1 else f"({items})"
+        return f"[{items}]"
+
+    def _set_items(self, items: Collection[Any]) -> list[str]:
+        if self._levels is None and not IMMUTABLE.issuperset(map(type, items)):
+            items = _in_stable_order(items)  # The order decides where an object that the items share is listed.
+        return sorted(map(self.text, items))
+
+    def _object(self, value: Any) -> str:
+        kind: Any = type(value)
+        is_collection = isinstance(value, tuple(_BUILT_IN)) and not hasattr(kind, "_fields")
+        if not is_helper_class(kind):
+            return self._collection(value) if is_collection or isinstance(value, Mapping) else _own_text(value)
+        members = members_of(value)
+        if is_collection and not members:
+            return self._collection(value)
+        if id(value) in self._listed or self._levels == 0:
+            self._departures += 1
+            return f"{kind.__name__}(...)"
+
+        departures = self._departures
+        contents = [self._collection(value)] if is_collection else []
+        fields = self._fields(members)
+        if departures == self._departures and not is_collection and _repr_shows(value, members):
+            return _own_text(value)
+        self._departures += 1
+        if self._levels is None and not IMMUTABLE.issuperset(map(type, members.values())):
+            self._listed[id(value)] = value
+        return f"{kind.__name__}({', '.join([*contents, fields])})"
+
+    def _fields(self, members: Mapping[str, Any]) -> str:
+        levels = self._levels
+        self._levels = levels and levels - 1
+        text = self._joined(f"{name}={self.text(item)}" for name, item in members.items())
+        self._levels = levels
+        return text
+
+    def _joined(self, parts: Iterable[str]) -> str:
+        if self._parts_left <= 0:
+            return "..."
+        shown = []
+        for part in parts:
+            shown.append(part)
+            self._parts_left -= 1
+            if self._parts_left <= 0:
+                shown.append("...")
+                break
+        return ", ".join(shown)
+
+
+def _in_stable_order(items: Collection[Any]) -> list[Any]:
+    """Sort the items of a set by their attributes, and look one level deeper if that leaves a tie."""
+    for levels in (1, 2):
+        keys = {id(item): _Writer(levels).text(item) for item in items}
+        if len(set(keys.values())) == len(keys):
+            break
+    return sorted(items, key=lambda item: keys[id(item)])
+
+
+def _repr_shows(value: Any, members: Mapping[str, Any]) -> bool:
+    """Return whether an object has a repr of its own that contains each of its attributes in full."""
+    represent: Any = type(value).__repr__
+    if represent is object.__repr__:
+        return False
+    try:
+        text = repr(value)
+    except Exception:
+        return not members  # Without attributes to list, the failure is all that can be shown.
+    if str(id(value)) in text or f"{id(value):x}" in text:
+        return False
+    # A short value may occur in the text by chance, so it counts only if it is labeled or if `__repr__` reads it.
+    read = represent.__code__.co_names if hasattr(represent, "__code__") else ()
+    return all(
+        f"{name}={item!r}" in text or (name in read and (repr(item) in text or str(item) in text))
+        for name, item in members.items()
+    )
+
+
+def _own_text(value: Any) -> str:
+    try:
+        return _END_OF_DEFAULT_REPR.sub(">", _repr_with_sorted_sets(value))
+    except Exception as error:  # The other parts of the value can still be shown.
+        return _failure(value, error)
+
+
+def _failure(value: Any, error: Exception) -> str:
+    return f"<{type(value).__name__} that cannot be shown ({type(error).__name__})>"
+
+
+@lru_cache(maxsize=256)
+def _declared_names(kind: type) -> tuple[str, ...]:
+    slots = (name for base in kind.__mro__ for name in own_slots(base))
+    return (*getattr(kind, "_fields", ()), *slots)
 
 
 def _repr_with_sorted_sets(value: Any) -> str:

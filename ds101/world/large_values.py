@@ -14,15 +14,13 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable, Sequence
-from copy import deepcopy
-from dataclasses import is_dataclass
 from itertools import compress, count, islice
 from operator import ne
 from typing import Any
 
 from ds101.model.frozen import is_frozen
-from ds101.model.stable_text import stable_repr
-from ds101.model.state import IMMUTABLE
+from ds101.model.stable_text import is_helper_class, members_of, stable_repr
+from ds101.model.state import IMMUTABLE, has_identity
 
 MAX_PARTS = 200  # A value with more items than this, at all levels together, is large.
 CHARACTERS_PER_PART = 20
@@ -36,6 +34,7 @@ BeforeAndAfter = tuple[str, str]
 def is_large(value: Any) -> bool:
     """Return whether a value is too large to record in full. This looks at no more than `MAX_PARTS` items."""
     pending, parts = [value], 0
+    objects: set[int] = set()
     while pending:
         item = pending.pop()
         if isinstance(item, _COLLECTIONS):
@@ -44,8 +43,14 @@ def is_large(value: Any) -> bool:
                 pending += item.values() if isinstance(item, dict) else item
         elif isinstance(item, str | bytes):
             parts += len(item) // CHARACTERS_PER_PART
-        elif type(item) not in IMMUTABLE:
-            parts += len(repr(item)) // (5 * CHARACTERS_PER_PART)
+        elif type(item) not in IMMUTABLE and id(item) not in objects:
+            objects.add(id(item))
+            if is_helper_class(type(item)):
+                members = members_of(item).values()
+                pending += members
+                parts += not IMMUTABLE.issuperset(map(type, members))  # This bounds the walk along a chain of objects.
+            else:
+                parts += len(stable_repr(item)) // CHARACTERS_PER_PART
         if parts > MAX_PARTS:
             return True
     return False
@@ -60,18 +65,29 @@ class Snapshot:
     """A private copy of a large value."""
 
     def __init__(self, value: Any) -> None:
-        self._copy = _copy(value)
+        try:
+            self._copy = _copy(value)
+        except (_SharedObjectError, RecursionError):
+            self._copy = _Text(value)
 
     def update(self, value: Any) -> BeforeAndAfter | None:
         """Update the copy, and return the changed part before and after the change, or None if nothing changed."""
         if _equal(self._copy, value):
             return None
-        self._copy, change = _difference(self._copy, value)
+        try:
+            self._copy, change = _difference(self._copy, value)
+        except (_SharedObjectError, RecursionError):
+            change = _text_difference(self._copy, value)
+            self._copy = _Text(value)
         return change
 
     def text(self) -> str:
         """Return the abbreviated text of the whole value."""
         return abbreviated(stable_repr(self._copy))
+
+
+class _SharedObjectError(Exception):
+    """A value refers to one object twice. It may be cyclic, so it can be compared only as a whole, by its text."""
 
 
 class _Text:
@@ -87,22 +103,61 @@ class _Text:
         return self._text
 
 
-def _copy(value: Any) -> Any:
-    """Return a copy that shares everything immutable, so that comparing with it is mostly comparing pointers."""
+class _Object:
+    """A stand-in for a helper object, whose own `==` may ignore its attributes."""
+
+    def __init__(self, value: Any, members: dict[str, Any]) -> None:
+        self.kind: type = type(value)
+        self.members = members
+        self.text = None if is_large(value) else stable_repr(value)
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is self.kind and self.members == members_of(other)
+
+    def __repr__(self) -> str:
+        fields = (f"{name}={stable_repr(item)}" for name, item in self.members.items())
+        return self.text or f"{self.kind.__name__}({', '.join(fields)})"
+
+
+def _copy(value: Any, objects: set[int] | None = None) -> Any:
+    """Return a copy that shares everything immutable, so that comparing with it is mostly comparing pointers.
+
+    Args:
+        value: The value to copy.
+        objects: The IDs of the helper objects that were copied so far.
+    """
     if type(value) in IMMUTABLE:
         return value
+    objects = set() if objects is None else objects
+    if isinstance(value, _COLLECTIONS) and _has_hidden_state(value):
+        return _Text(value)
     if isinstance(value, dict):
-        return {key: _copy(item) for key, item in value.items()}
+        return {key: _copy(item, objects) for key, item in value.items()}
     if isinstance(value, _SETS):
         return set(value)
     if not isinstance(value, list) and is_frozen(value):
         return value
     for sequence in _SEQUENCES:
         if isinstance(value, sequence):
-            return sequence(map(_copy, value))
-    if is_dataclass(value) and _equal(copy := deepcopy(value), value):
-        return copy
-    return _Text(value)
+            return sequence(_copy(item, objects) for item in value)
+    if not is_helper_class(type(value)):
+        return _Text(value)
+    members = members_of(value)
+    if id(value) in objects and not IMMUTABLE.issuperset(map(type, members.values())):
+        raise _SharedObjectError
+    objects.add(id(value))
+    return _Object(value, _copy(members, objects))
+
+
+def _has_hidden_state(collection: Any) -> bool:
+    """Return whether a collection can change and still equal its copy, because of its attributes or mutable keys."""
+    if is_helper_class(type(collection)) and getattr(collection, "__dict__", None):
+        return True
+    return isinstance(collection, (dict, *_SETS)) and any(map(_is_mutable_key, collection))
+
+
+def _is_mutable_key(key: Any) -> bool:
+    return has_identity(key) and not is_frozen(key)
 
 
 def _equal(copy: Any, value: Any) -> bool:
@@ -114,14 +169,18 @@ def _equal(copy: Any, value: Any) -> bool:
 
 def _difference(copy: Any, value: Any) -> tuple[Any, BeforeAndAfter]:
     """Return the updated copy and the part that differs. The old copy may be modified."""
+    if isinstance(copy, _Object) and type(value) is copy.kind and copy.text is None:
+        return copy, _object_difference(copy, members_of(value))
     if isinstance(copy, dict) and isinstance(value, dict):
-        return copy, _dict_difference(copy, value)
+        change = _dict_difference(copy, value)
+        newest_key = next(reversed(value), None)  # Testing every key after each change would be slow.
+        return _Text(value) if _is_mutable_key(newest_key) else copy, change
     if isinstance(copy, set) and isinstance(value, _SETS):
         removed, added = copy - value, set(value - copy)
         copy -= removed
         same = _skipped(len(copy))
         copy |= added
-        return copy, (
+        return _Text(value) if any(map(_is_mutable_key, added)) else copy, (
             _joined("{}", same, sorted(map(stable_repr, removed))),
             _joined("{}", same, sorted(map(stable_repr, added))),
         )
@@ -132,10 +191,30 @@ def _difference(copy: Any, value: Any) -> tuple[Any, BeforeAndAfter]:
             items = list(copy)
             change = _list_difference(items, list(value), "()" if sequence is tuple else "[]")
             return sequence(items), change
+    return _copy(value), _text_difference(copy, value)
+
+
+def _text_difference(copy: Any, value: Any) -> BeforeAndAfter:
     old, new = stable_repr(copy), stable_repr(value)
     common = len(old) - 1 if new.startswith(old[:-1]) else _common_length(old, new)
     start = common - 20 if common > MAX_SHOWN // 2 else 0
-    return _copy(value), (abbreviated("…" * bool(start) + old[start:]), abbreviated("…" * bool(start) + new[start:]))
+    return abbreviated("…" * bool(start) + old[start:]), abbreviated("…" * bool(start) + new[start:])
+
+
+def _object_difference(copy: _Object, members: dict[str, Any]) -> BeforeAndAfter:
+    removed = [name for name in copy.members if name not in members]
+    old = [f"{name}={stable_repr(copy.members.pop(name))}" for name in removed]
+    new = []
+    for name, item in members.items():
+        if name not in copy.members:
+            copy.members[name] = _copy(item)
+            new.append(f"{name}={stable_repr(item)}")
+        elif not _equal(copy.members[name], item):
+            copy.members[name], (before, after) = _difference(copy.members[name], item)
+            old.append(f"{name}={before}")
+            new.append(f"{name}={after}")
+    same = ["…"] if len(new) < len(members) else []
+    return copy.kind.__name__ + _joined("()", same, old), copy.kind.__name__ + _joined("()", same, new)
 
 
 def _list_difference(copy: Any, value: Any, brackets: str) -> BeforeAndAfter:

@@ -81,7 +81,7 @@ class Watcher:
     def _show(self, name: str, value: Any) -> BeforeAndAfter | None:
         try:
             return self._update(name, value)
-        except Exception:  # The value may be cyclic, or its `__repr__` may fail. Watching must not end the run.
+        except Exception:  # Comparing runs the user's code, which may fail. Watching must not end the run.
             return self._update(name, f"<{type(value).__name__} that cannot be shown>")
 
     def _update(self, name: str, value: Any) -> BeforeAndAfter | None:

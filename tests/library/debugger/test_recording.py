@@ -9,9 +9,10 @@ import pytest
 from debugger_samples import eventful_run
 
 from ds101 import Message, Node, Simulation, on
-from ds101.debugger import record, values
+from ds101.debugger import record
 from ds101.debugger.state_summary import describe_changes, summarize
-from ds101.debugger.values import readable
+from ds101.model import stable_text
+from ds101.model.stable_text import stable_repr
 
 Pair = namedtuple("Pair", "term index")
 
@@ -54,7 +55,7 @@ def code_of(recording, lines):
 @pytest.mark.parametrize(
     ("value", "text"),
     [
-        (defaultdict(set, a={2, 1}, b=set()), "{'a': {1, 2}, 'b': set()}"),
+        (defaultdict(set, a={2, 1}, b=set()), "{'a': {1, 2}, 'b': {}}"),
         (deque([(1,), ()]), "[(1,), ()]"),
         ([Pair(1, 2), Entry(3), Role.LEADER], "[Pair(term=1, index=2), Entry(term=3), <Role.LEADER: 2>]"),
         (Peer(), "Peer()"),
@@ -63,23 +64,23 @@ def code_of(recording, lines):
     ids=["defaultdict", "deque", "records", "slots", "failing repr"],
 )
 def test_a_value_is_shown_by_its_contents(value, text):
-    assert readable(value) == text
+    assert stable_repr(value) == text
 
 
 def test_objects_that_refer_to_each_other_are_each_shown_once():
     peers = [Peer() for _ in range(20)]
     for peer in peers:
         peer.others = list(peers)
-    assert readable(peers).count("others=") == len(peers)
+    assert stable_repr(peers).count("others=") == len(peers)
 
 
 def test_only_the_beginning_of_a_huge_value_is_shown(monkeypatch):
-    monkeypatch.setattr(values, "MAX_PARTS", 3)
-    assert readable(list(range(10))) == "[0, 1, 2, ...]"
+    monkeypatch.setattr(stable_text, "MAX_PARTS", 3)
+    assert stable_repr(list(range(10))) == "[0, 1, 2, ...]"
     nested = [0]
     for _ in range(60):
         nested = [nested, nested]
-    assert len(readable(nested)) < 1_000
+    assert len(stable_repr(nested)) < 1_000
 
 
 def test_a_summary_is_not_affected_by_later_changes():
