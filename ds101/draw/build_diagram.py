@@ -50,6 +50,7 @@ def diagram_model(trace: Events, *, in_report: bool = False) -> DiagramModel:
         others,
         trace.cut,
         trace.timed,
+        in_report,
     )
 
 

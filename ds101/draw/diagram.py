@@ -80,6 +80,7 @@ class DiagramModel:
     others: frozenset[str]  # Extra lanes for senders and receivers that a filter removed.
     discarded_events: int  # The number of old events that the trace discarded to bound its memory use.
     timed: bool = True
+    in_report: bool = False  # A report has a line for the start of a node, which is a numbered step.
 
     @cached_property
     def late(self) -> float:

@@ -144,7 +144,7 @@ def lines_of(items: Sequence[Item], model: DiagramModel) -> Iterator[Line]:
         elif isinstance(item, Fold):
             yield _fold_line(item, sum(line_counts.get(step.index, 0) for step in item.shown))
         else:
-            lines = list(_with_changes(list(_step_lines(item, shown, model.late, model.timed)), item, model))
+            lines = list(_with_changes(list(_step_lines(item, shown, model)), item, model))
             line_counts[item.index] = len(lines)
             yield from lines
 
@@ -169,10 +169,12 @@ def _with_changes(lines: Sequence[Line], step: Step, model: DiagramModel) -> Ite
         yield replace(line, changes=tuple(changes), step=step.head.id, is_forgotten=forgets) if index == 0 else line
 
 
-def _step_lines(step: Step, shown: set[int], late: float, timed: bool) -> Iterator[Line]:
+def _step_lines(step: Step, shown: set[int], model: DiagramModel) -> Iterator[Line]:
     head, lane = step.head, plain(step.lane)
     for message_path in step.arrivals:
-        yield _arrival(message_path, step.at, late, timed)
+        yield _arrival(message_path, step.at, model.late, model.timed)
+    if head.kind == "start" and model.in_report:
+        yield Line(lane, describe_event(head, step), head.at, kind=head.kind)
     if not lane:
         yield Line("", f"{'✗ ' if head.kind == 'partition' else ''}{format_world_event(step)}", head.at, kind=head.kind)
     for event in step.events if lane else ():

@@ -141,5 +141,5 @@ def test_every_step_count_in_a_report_is_the_number_of_numbered_rows(cell, searc
 def test_an_undelivered_message_is_listed_but_is_not_a_step(cell):
     violation = cell(SEARCHES["undelivered messages"]).violation
     assert violation.steps == 1
-    assert "has 1 step." in str(violation)
-    assert re.search(r"· b → n1 +Sell.*still on its way", str(violation))
+    assert "has 4 steps." in str(violation)
+    assert re.search(r"\n +b → n1 +Sell.*still on its way", str(violation))

@@ -13,15 +13,17 @@ import shutil
 import sqlite3
 import sys
 import tarfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import closing
 from dataclasses import asdict
+from itertools import permutations
 from pathlib import Path
 
 import pytest
 from paths import ROOT
 
 from ds101 import Simulation, Trace, __version__
+from ds101.draw import steps_of
 from ds101.labs import judge
 from ds101.labs.checking import reports
 from ds101.labs.checks_version import VERSIONS
@@ -40,7 +42,21 @@ REPLAYS = [
 # Release 0.9.0 labeled this value as forgotten, although the restart recovered it from storage.
 RECOVERY = "n1        ✗ crashed: SIGKILL during Request; restarts   charges {} → {'A': 1}"
 CORRECTED_STEPS = {f"{RECOVERY}   ← forgotten": RECOVERY}
+MISSING_END = re.compile(r" +\((send not in trace|delivery not in trace|still on its way)\)|, send not in trace")
 RENAMED = "If it was renamed or moved, add its old name to ds101/former_names.py."
+
+
+def events_in(steps: Iterable[str]) -> list[str]:
+    """Return the rows that describe events, without their alignment and without what depends on the abridgment."""
+    events = (step for step in steps if not step.startswith(("…", "↻")) and "(arrives later)" not in step)
+    return [" ".join(MISSING_END.sub("", event).split()) for event in events]
+
+
+def is_same_row(first: str, second: str) -> bool:
+    """Return whether two rows agree up to the point at which one of them was cut to fit its line."""
+    return first == second or any(
+        "…" in cut and other.startswith(cut.partition("…")[0].rstrip()) for cut, other in permutations((first, second))
+    )
 
 
 def for_each(pattern: str = "") -> pytest.MarkDecorator:
@@ -141,7 +157,15 @@ def test_a_seed_still_produces_the_same_run(release):
 def test_a_replay_line_still_produces_the_same_steps(release, saved):
     parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
-    assert list(finding.steps) == [CORRECTED_STEPS.get(step, step) for step in saved["steps"]]
+    recorded = [CORRECTED_STEPS.get(step, step) for step in saved["steps"]]
+    if finding.trace is None:
+        assert list(finding.steps) == recorded
+    else:
+        # Releases abridge a run in different ways, so the recorded rows are looked up, in order, in the complete list.
+        everything = dict.fromkeys((event.id for event in finding.trace), "")
+        rows = iter(events_in(steps_of(finding.trace, pinned=everything)))
+        for event in events_in(recorded):
+            assert any(is_same_row(event, row) for row in rows), event
     if "verdict" in saved:
         assert finding.verdict.name == saved["verdict"]
 

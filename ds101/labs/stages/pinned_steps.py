@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from ds101.draw import steps_of
 from ds101.draw.failure_summary import SHORT_RUN, final_steps, last_step
+from ds101.model.messages import Message, Timer
 from ds101.trace import Trace
 
 if TYPE_CHECKING:
@@ -14,24 +15,20 @@ if TYPE_CHECKING:
 
 # A solution that logs in every handler would otherwise fill megabytes. The debugger has the earlier notes too.
 MAX_NOTED_STEPS = 300
+PRIVATE_PACKAGES = frozenset({"harness", "stages"})  # A lab's text does not introduce the types that these define.
 
 
 def steps_with_sender(shown: Trace) -> tuple[str, ...]:
-    """Summarize the relevant part of a run, together with the step that sent its last message."""
+    """Summarize the relevant part of a run, together with the steps that no report leaves out."""
     return _steps(shown, shown.whole, {})
 
 
 def steps_with_leads(shown: Trace, debugger: Debugger) -> tuple[str, ...]:
-    """Summarize the relevant part of a run, together with the leads and the steps that have the student's notes.
-
-    A short run also gets back every step of the student's code that a filter removed.
-    """
+    """Summarize the relevant part of a run, together with the leads and the steps that have the student's notes."""
     recording = debugger.recording
-    end = last_step(shown)
-    own = [step.event.id for step in recording.steps[:end] if step.lines] if end <= SHORT_RUN else []
     noted = [step.event.id for step in recording.steps if step.has_notes][-MAX_NOTED_STEPS:]
     remarks = {lead.step.event.id: f"lead {lead.label}" for lead in debugger.leads}
-    return _steps(shown, recording.trace, dict.fromkeys(noted, "") | remarks, own)
+    return _steps(shown, recording.trace, dict.fromkeys(noted, "") | remarks)
 
 
 def steps_with_notes(shown: Trace) -> tuple[str, ...]:
@@ -40,9 +37,9 @@ def steps_with_notes(shown: Trace) -> tuple[str, ...]:
     return _steps(shown, shown.whole, dict.fromkeys(list(noted)[-MAX_NOTED_STEPS:], "")) if noted else ()
 
 
-def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str], restored: Collection[str] = ()) -> tuple[str, ...]:
+def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str]) -> tuple[str, ...]:
     """Summarize a filtered trace after putting steps back. Only the pinned ones bring their state changes and notes."""
-    triggers = {*pinned, *restored, *final_steps(shown)}
+    triggers = {*pinned, *_essential_steps(shown)}
     sends = {event.cause for event in whole if event.id in triggers and event.kind == "deliver"}
     kept = {event.id: event for event in shown}  # A filter may have modified the events that it kept.
     for event in whole:
@@ -52,3 +49,25 @@ def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str], restored: Coll
     events += kept.values()  # A filter may also have added events of its own.
     lanes = {*shown.nodes, *(event.node for event in events if event.id in triggers)}
     return steps_of(whole.with_events(events, [node for node in whole.nodes if node in lanes]), pinned=pinned)
+
+
+def _essential_steps(shown: Trace) -> list[str]:
+    """Return the triggers of a run's final steps, and of all its steps if it is short.
+
+    The private messages and timers of a harness mean nothing to the student, so a filter may still hide those.
+    """
+    essential = final_steps(shown)
+    if (end := last_step(shown)) <= SHORT_RUN:
+        essential |= {trigger for trigger, number in shown.step_numbers.items() if number <= end}
+    private = {kind.__name__ for base in (Message, Timer) for kind in _subclasses(base) if _is_private(kind)}
+    return [event.id for event in shown.whole if event.id in essential and event.type not in private]
+
+
+def _subclasses(base: type) -> Iterator[type]:
+    for subclass in base.__subclasses__():
+        yield subclass
+        yield from _subclasses(subclass)
+
+
+def _is_private(kind: type) -> bool:
+    return not PRIVATE_PACKAGES.isdisjoint(kind.__module__.split("."))

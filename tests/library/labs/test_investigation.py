@@ -1,6 +1,7 @@
 """The leads under a failed check, and the message that replaces them if a run cannot be recorded."""
 
 import io
+import re
 import signal
 import sys
 from itertools import count
@@ -77,7 +78,7 @@ def test_the_first_lead_is_the_faulty_step_with_its_state_and_lines():
     assert "less than `self.number`" in lead.reason
     assert " in 0 of " in lead.reason
     text = report.text()
-    assert f"← lead A (step {lead.step.number})" in text
+    assert re.search(rf"^ *{lead.step.number}  .*← lead A$", text, re.MULTILINE)
     assert f"Changed: number {old} → {new}" in text
     marks = {line.split(maxsplit=2)[-1]: ">" in line[:6] for line in report.leads().splitlines() if line.strip()}
     assert marks["self.number = reading.number"]

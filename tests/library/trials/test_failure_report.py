@@ -62,13 +62,13 @@ VIOLATIONS = [paxos_violation, lock_violation, register_violation, commit_violat
 
 
 @pytest.mark.parametrize("find_violation", VIOLATIONS)
-def test_every_report_fits_in_25_lines_and_its_run_can_be_repeated(
+def test_every_report_fits_in_30_lines_and_its_run_can_be_repeated(
     find_violation: Callable[[], Violation],
 ) -> None:
     violation = find_violation()
     lines = str(violation).splitlines()
     assert lines[0] == f"✗ {violation.sentence}"
-    assert len(lines) <= 25
+    assert len(lines) <= 30
     assert "Traceback" not in str(violation)
     assert lines[-1].startswith("  Replay:  from ds101 import ")
     names = {**vars(paxos), **vars(register), **vars(commit), **vars(election), **vars(lock), "replay": replay}
@@ -76,8 +76,11 @@ def test_every_report_fits_in_25_lines_and_its_run_can_be_repeated(
     assert eval(violation.again, names | {"clients": clients}).trace.events == violation.trace.events
 
 
-def test_a_double_vote_is_reported_in_seven_steps_with_the_state_that_changed_or_was_lost() -> None:
+def test_a_double_vote_is_reported_in_eight_steps_with_the_state_that_changed_or_was_lost() -> None:
     assert steps_of(election_violation().trace) == (
+        "n1        starts",
+        "n2        starts",
+        "n3        starts",
         "n1        timer ElectionTimeout fires   role 'follower' → 'candidate'   term 0 → 1   voted_for None → 'n1'   "
         "votes {} → {'n1'}",
         "n1 → n2   RequestVote(term=1)           n2: term 0 → 1   voted_for None → 'n1'",
@@ -106,7 +109,7 @@ def test_the_steps_and_diagram_from_the_model_checker_show_no_times() -> None:
 
 def test_the_notebook_report_highlights_changes_and_includes_the_diagram() -> None:
     html = election_violation()._repr_mimebundle_()["text/html"]
-    assert html.count("<tr>") == 7
+    assert html.count("<tr>") == 10
     assert re.search(r"<span [^>]*>voted_for &#x27;n1&#x27; → None</span>", html)
     assert "<svg" in html
     assert "crashed" in html
@@ -199,7 +202,7 @@ def test_an_early_fault_is_always_shown() -> None:
 
 def test_a_line_that_summarizes_several_steps_has_no_number() -> None:
     result = broken("It went wrong.", steps_of(chain(40), at_most=4))
-    assert re.findall(r"^  ([ \d]*)  ", text_of(result).partition("\n\n  ")[2], re.MULTILINE)[1:] == ["1", "2", "3"]
+    assert re.findall(r"^  ([ \d]{2})  ", text_of(result), re.MULTILINE) == ["  ", "38", "39", "40"]
     assert html_of(result).count("<tr>") == 4
 
 
