@@ -14,9 +14,10 @@ from dataclasses import dataclass, replace
 from nbformat import NotebookNode
 
 from autograder.jobs import CellTest, QuestionGrade, held_for_review
-from autograder.judge.cell_tests import WROTE_TO_STDERR
-from autograder.judge.interruptions import DEFINITION, UNDEFINED, Cell, cell_problem, dependencies, global_names
+from autograder.judge.cell_tests import decisive_output
+from autograder.judge.interruptions import CALLS, DEFINITION, UNDEFINED, Cell, cell_problem, dependencies, global_names
 from autograder.judge.untrusted_text import printable
+from autograder.sandbox.notebook_runner import CellRun
 
 # The errors that correct code can raise only because it runs on the grading machine, each with what the code needs.
 MACHINE_ERRORS = {
@@ -51,7 +52,7 @@ def hold_unclear_tests(
     tests: Sequence[CellTest],
     grades: Sequence[QuestionGrade],
     provided: Collection[str],
-    notes: Sequence[str] = (),
+    runs: Mapping[int, CellRun] = {},
 ) -> tuple[QuestionGrade, ...]:
     """Hold each test that lost points for a reason that may not be a bug in the solution.
 
@@ -60,25 +61,30 @@ def hold_unclear_tests(
         tests: All of its ordinary tests.
         grades: The grades of some of these tests.
         provided: The code of each released cell.
-        notes: The notes from running the notebook, which mention timeouts and truncated output.
+        runs: What happened in each cell that its outputs may not show, by the cell's number.
     """
     if all(grade.points in (None, grade.max_points) for grade in grades):
         return tuple(grades)
+    by_name = {test.grade_id: test for test in tests}
     sources = {test.grade_id: test.source for test in tests}
-    facts = _examine(notebook, sources, provided, notes)
+    facts = _examine(notebook, sources, provided, runs)
     numbers = {_name_of(cell): number for number, cell in enumerate(notebook.cells, 1)}
     reviewed = []
     for grade in grades:
         reason = ""
         if number := numbers.get(grade.grade_id):
-            reasons = _reasons(facts, number, notebook.cells[number - 1], sources[grade.grade_id], grade.reason)
+            cell, test = notebook.cells[number - 1], by_name[grade.grade_id]
+            decisive = decisive_output(test, cell.get("outputs", []))
+            wrote_to_stderr = decisive is not None and decisive.get("name") == "stderr"
+            only_warned = wrote_to_stderr and not runs.get(number, CellRun()).error
+            reasons = _reasons(facts, number, cell, test.source, only_warned)
             reason = next(reasons, "")
         reviewed.append(held_for_review(grade, reason) if reason else grade)
     return tuple(reviewed)
 
 
 def _examine(
-    notebook: NotebookNode, sources: Mapping[str, str], provided: Collection[str], notes: Sequence[str]
+    notebook: NotebookNode, sources: Mapping[str, str], provided: Collection[str], runs: Mapping[int, CellRun]
 ) -> _Notebook:
     unedited = {tuple(code.split()) for code in (*provided, "")}
     cells, written, tasks = [], set(), set()
@@ -91,9 +97,9 @@ def _examine(
         if test is None and tuple(cell.source.split()) not in unedited:
             written.add(number)
             is_unanswered = error in STUB_ERRORS and not CODE_AFTER_STUB.search(cell.source)
-            problem = "" if is_unanswered else cell_problem(number, cell, notes)
+            problem = "" if is_unanswered else cell_problem(number, cell, runs)
         elif error in MACHINE_ERRORS or (test is None and error == "KeyboardInterrupt"):
-            problem = cell_problem(number, cell, notes)
+            problem = cell_problem(number, cell, runs)
         else:
             problem = ""
         if _name_of(cell):
@@ -109,14 +115,14 @@ def _examine(
     return _Notebook(cells, frozenset(written), frozenset(tasks), star_imports, misplaced, removed)
 
 
-def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str, outcome: str) -> Iterator[str]:
+def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str, only_warned: bool) -> Iterator[str]:
     """Yield the reasons to review a test that lost points."""
     error = _error(test)
     name, message = str(error.get("ename", "")), str(error.get("evalue", ""))
     has_work = any(written < number for written in notebook.written)
     earlier = [cell for cell in notebook.cells if cell.number < number]
     if "input" in source:  # The test supplies the input, so the solution is meant to ask for it.
-        earlier = [replace(cell, problem="") if cell.problem.startswith("calls input") else cell for cell in earlier]
+        earlier = [replace(cell, problem="") if cell.problem == CALLS.format("input") else cell for cell in earlier]
     undefined = UNDEFINED.findall(f"{name}: {message}")
     used = [*global_names(source)[1], *undefined]
     for cell in sorted(dependencies(used, earlier), key=lambda cell: cell.number):
@@ -136,7 +142,7 @@ def _reasons(notebook: _Notebook, number: int, test: NotebookNode, source: str, 
         for cell in earlier:
             if cell.problem and cell.number in notebook.star_imports:
                 yield f"Cell {cell.number} {cell.problem}, and it may define {missing}."
-    if WROTE_TO_STDERR in outcome and not error and has_work and not REPORTS_ON_STDERR.search(source):
+    if only_warned and not error and has_work and not REPORTS_ON_STDERR.search(source):
         yield "The test raised no exception, but the code printed a warning or other text to standard error."
 
 

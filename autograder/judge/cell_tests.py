@@ -22,6 +22,7 @@ from autograder.jobs import (
     without_verdicts,
 )
 from autograder.judge.untrusted_text import printable, strip_control
+from autograder.sandbox.notebook_runner import CellRun
 
 MAX_SHOWN = 6_000  # characters of a cell's output in its report
 COLOR = re.compile(r"\x1b\[[0-9;]*m")
@@ -36,9 +37,8 @@ def grade_test(
     question: Question,
     test: CellTest,
     outputs: Sequence[NotebookNode],
-    error: str = "",
+    run: CellRun | None = None,
     *,
-    truncated: bool = False,
     alone: bool = True,
 ) -> QuestionGrade:
     """Grade a test cell that has run.
@@ -47,18 +47,20 @@ def grade_test(
         question: The graded cell.
         test: The cell's code and nbgrader's settings for it.
         outputs: The cell's outputs.
-        error: Why the cell failed, if it did, as a phrase such as "timed out". The outputs may not show it.
-        truncated: Whether some of the outputs were discarded.
+        run: What happened in the cell that its outputs may not show, if that is known.
         alone: True if nothing else was being graded. Otherwise, a timeout may be due to load and costs no points.
     """
-    if error.startswith("timed out") and not alone:
-        return without_verdicts(question, None, f"The test {error}. This needs manual review.")
-    if error == "raised KeyboardInterrupt" and truncated:
+    run = run or CellRun()
+    if run.timed_out and not alone:
+        return without_verdicts(question, None, f"The test {run.error}. This needs manual review.")
+    if run.exception == KeyboardInterrupt.__name__ and run.truncated and not run.timed_out:
         return needs_manual_review(question, "The test was interrupted because the code printed too much.")
-    points, outcome = _score(question.points, list(_counted(test, outputs)), error, truncated)
+    decisive = decisive_output(test, outputs)
+    points, outcome = _score(question.points, decisive, run)
     if points is None:
         return needs_manual_review(question, f"The test {outcome}, so it needs manual review.")
-    passed = points == question.points and outcome.startswith(("passed", "returned"))
+    has_failed = bool(run.error) if decisive is None else decisive.output_type != "execute_result"
+    passed = points == question.points and not has_failed  # A test can be worth 0 points.
     verdict: Verdict = "holds" if passed else "broken"
     summary = f"{points:g} of {question.points:g} points: the test {outcome}."
     shown = _transcript(test, outputs)
@@ -70,18 +72,23 @@ def grade_test(
     )  # fmt: skip
 
 
-def _score(maximum: float, outputs: list[NotebookNode], error: str, truncated: bool) -> tuple[float | None, str]:
-    """Return the points and a phrase that explains them. The first error, warning or value decides."""
-    for output in outputs:
-        if output.output_type == "error":
-            return 0.0, error or f"raised {printable(output.ename[:60])}"
-        if output.get("name") == "stderr":
-            return 0.0, error or WROTE_TO_STDERR
-        if output.output_type == "execute_result":
-            return _partial_credit(maximum, output.data.get("text/plain", ""))
-    if error:
-        return 0.0, error
-    return (None, "printed too much for its result to be read") if truncated else (maximum, "passed")
+def decisive_output(test: CellTest, outputs: Sequence[NotebookNode]) -> NotebookNode | None:
+    """Return the output that decides a test's score, which is its first error, warning or value."""
+    for output in _counted(test, outputs):
+        if output.output_type in ("error", "execute_result") or output.get("name") == "stderr":
+            return output
+    return None
+
+
+def _score(maximum: float, decisive: NotebookNode | None, run: CellRun) -> tuple[float | None, str]:
+    """Return the points and a phrase that explains them."""
+    if decisive is not None and decisive.output_type == "execute_result":
+        return _partial_credit(maximum, decisive.data.get("text/plain", ""))
+    if run.error:
+        return 0.0, run.error
+    if decisive is not None:
+        return 0.0, f"raised {printable(decisive.ename[:60])}" if decisive.output_type == "error" else WROTE_TO_STDERR
+    return (None, "printed too much for its result to be read") if run.truncated else (maximum, "passed")
 
 
 def _partial_credit(maximum: float, value: str) -> tuple[float | None, str]:

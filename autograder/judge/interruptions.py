@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import re
 import symtable
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from nbformat import NotebookNode
 
 from autograder.jobs import Question, QuestionGrade, held_for_review
 from autograder.judge.untrusted_text import printable
+from autograder.sandbox.notebook_runner import CellRun
 
 MAGIC = re.compile(r"^([ \t]*)[%!].*$", re.MULTILINE)
 BINDING = re.compile(r"^[ \t]*(?:(?:async\s+)?(?:def|class)\s+(\w+)|(\w+)\s*(?::[^=\n]+)?=(?!=))", re.MULTILINE)
@@ -22,6 +23,7 @@ DEFINITION = re.compile(r"^(?:def|class) +(\w+)", re.MULTILINE)
 MUTATION = re.compile(r"^(\w+)[.\[]", re.MULTILINE)
 INTERACTIVE = re.compile(r"(?<![\w.])(input|breakpoint|exit|quit)\(|\b(getpass|set_trace)\(")
 UNDEFINED = re.compile(r"NameError: name '(\w+)' is not defined")
+CALLS = "calls {}(), which works differently during grading"
 
 
 @dataclass(frozen=True)
@@ -35,7 +37,7 @@ class Cell:
 
 
 def hold_interrupted(
-    notebook: NotebookNode, questions: Sequence[Question], grades: Sequence[QuestionGrade], notes: Sequence[str]
+    notebook: NotebookNode, questions: Sequence[Question], grades: Sequence[QuestionGrade], runs: Mapping[int, CellRun]
 ) -> tuple[QuestionGrade, ...]:
     """Hold each grade that lost points and depends on a cell that did not run normally.
 
@@ -43,12 +45,12 @@ def hold_interrupted(
         notebook: The executed notebook.
         questions: The questions that were graded.
         grades: Their grades, in the same order.
-        notes: The notes from running the notebook, which mention timeouts and truncated output.
+        runs: What happened in each cell that its outputs may not show, by the cell's number.
     """
     if all(grade.points in (None, grade.max_points) for grade in grades):
         return tuple(grades)
     code = [(number, cell) for number, cell in enumerate(notebook.cells, 1) if cell.cell_type == "code"]
-    cells = [Cell(number, *global_names(cell.source), cell_problem(number, cell, notes)) for number, cell in code]
+    cells = [Cell(number, *global_names(cell.source), cell_problem(number, cell, runs)) for number, cell in code]
     numbers = {cell.metadata.get("nbgrader", {}).get("grade_id"): number for number, cell in code}
     defined = {name for cell in cells for name in cell.binds}
     defined |= {name for cell in notebook.cells for name in DEFINITION.findall(cell.source)}  # includes text cells
@@ -84,15 +86,16 @@ def dependencies(parts: Sequence[str], cells: list[Cell]) -> Iterator[Cell]:
                 yield cell
 
 
-def cell_problem(number: int, cell: NotebookNode, notes: Sequence[str]) -> str:
+def cell_problem(number: int, cell: NotebookNode, runs: Mapping[int, CellRun]) -> str:
     """Return why a cell may not have run as it did for the student, as a phrase that follows "Cell 3", or ""."""
     for output in cell.get("outputs", []):
         if output.get("output_type") == "error":
             return f"stopped with {printable(str(output.get('ename'))[:60])}"
-    if any(note.startswith(f"Cell {number} ") for note in notes):  # Its error may be in the truncated output.
+    run = runs.get(number, CellRun())
+    if run.timed_out or run.truncated:  # Its error may be in the truncated output.
         return "may not have run to completion"
     if call := INTERACTIVE.search(re.sub(r"#.*", "", cell.source)):
-        return f"calls {call[1] or call[2]}(), which works differently during grading"
+        return CALLS.format(call[1] or call[2])
     return ""
 
 

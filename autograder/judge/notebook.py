@@ -61,7 +61,7 @@ def execute(job: Job) -> Result:
     executed = run_notebook(job.notebook, job.files, job.limits, job.isolation, job.imports, sources)
     missing_packages = _missing_packages(executed.notebook)
     tested = tuple(_grade_tests(job, executed))
-    tested = hold_unclear_tests(executed.notebook, job.tests, tested, job.provided, executed.notes)
+    tested = hold_unclear_tests(executed.notebook, job.tests, tested, job.provided, executed.runs)
     if executed.kernel_answered:
         grades = judge_notebook(
             executed.notebook,
@@ -71,6 +71,7 @@ def execute(job: Job) -> Result:
             executed.notes,
             job.alone,
             job.parallel_questions,
+            executed.runs,
         )
         by_name = {grade.grade_id: grade for grade in (*grades, *tested)}
         grades = tuple(by_name[question.grade_id] for question in job.questions)
@@ -98,7 +99,7 @@ def _grade_tests(job: Job, executed: ExecutedNotebook) -> Iterator[QuestionGrade
         if (run := executed.runs.get(number, CellRun())).finished:
             outputs = executed.notebook.cells[number - 1].outputs
             test = tests[question.grade_id]
-            yield grade_test(question, test, outputs, run.error, truncated=run.truncated, alone=job.alone)
+            yield grade_test(question, test, outputs, run, alone=job.alone)
         else:
             yield needs_manual_review(question, " ".join(executed.notes) or "The test did not run.")
 
@@ -123,6 +124,7 @@ def judge_notebook(
     notes: Sequence[str] = (),
     alone: bool = True,
     parallel_questions: int = 1,
+    runs: Mapping[int, CellRun] = {},
 ) -> tuple[QuestionGrade, ...]:
     """Grade the solutions that the graded cells of an executed notebook exported.
 
@@ -134,6 +136,7 @@ def judge_notebook(
         notes: The notes from running the notebook, which may explain a missing solution.
         alone: True if no other submission is being graded at the same time.
         parallel_questions: The number of questions to grade in parallel, each with its own process and sandboxes.
+        runs: What happened in each cell that its outputs may not show, by the cell's number.
 
     Returns:
         A grade for each question.
@@ -150,7 +153,7 @@ def judge_notebook(
             # The last tasks take longest, so they are started first.
             futures = [processes.submit(_judge, [task], limits, isolation, alone=False) for task in reversed(tasks)]
             grades = tuple(grade for future in reversed(futures) for grade in future.result())
-    return hold_interrupted(notebook, questions, with_dependency_hints(questions, grades), notes)
+    return hold_interrupted(notebook, questions, with_dependency_hints(questions, grades), runs)
 
 
 def _judge(

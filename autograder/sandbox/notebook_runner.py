@@ -56,11 +56,15 @@ class CellRun:
         finished: False if the kernel died in the cell.
         error: Why the cell failed, if it did, as a phrase such as "raised KeyError".
         truncated: True if some of its outputs were discarded.
+        timed_out: True if it was interrupted at its time limit.
+        exception: The name of the exception that ended it, unless it timed out.
     """
 
     finished: bool = False
     error: str = ""
     truncated: bool = False
+    timed_out: bool = False
+    exception: str = ""
 
 
 @dataclass(frozen=True)
@@ -229,7 +233,7 @@ class KernelRun:
         """Record a cell's failure, because its traceback may have been suppressed or truncated."""
         content, run = execute_reply["content"], self.runs[cell_index + 1]
         if content.get("status") != "ok" and not run.error:
-            name = str(content.get("ename"))[:60]
+            name = run.exception = str(content.get("ename"))[:60]
             run.error = f"raised {name if name.isidentifier() and 'ename' in content else 'an exception'}"
 
     async def _run_cell(self, number: int, cell: NotebookNode) -> bool:
@@ -261,11 +265,13 @@ class KernelRun:
         if remaining <= self.limits.cell:
             await self._kill(f"exceeded the notebook's time limit of {self.limits.notebook:g} s")
         else:
+            self.runs[number].timed_out = True
             self.runs[number].error = f"timed out after {self.limits.cell:g} s"
             self.notes.append(f"Cell {number} timed out after {self.limits.cell:g} s and was interrupted.")
             await self._stop(f"timed out after {self.limits.cell:g} s and ignored the interrupt")
 
     def _stop_flood(self, number: int) -> None:
+        self.runs[number].truncated = True
         self.notes.append(f"Cell {number} printed too much output and was interrupted.")
         self.limit_tasks.append(asyncio.create_task(self._stop("printed too much output and ignored the interrupt")))
 

@@ -77,3 +77,8 @@ def with_crash(result: CheckResult, crash: Crash | None) -> CheckResult:
     lines = [format_location(crash.location), result.headline, crash.remedy]
     is_plain = crash.kind in (CrashKind.SLIP, CrashKind.MISSING_MODULE)
     return replace(result, headline="\n".join(filter(None, lines)), evidence=crash, brief=is_plain)
+
+
+def with_exception(result: CheckResult, outcome: Outcome) -> CheckResult:
+    """Apply `with_crash` to the result of a call, if the call raised an exception."""
+    return with_crash(result, outcome.crash) if isinstance(outcome, Raised) else result

@@ -161,7 +161,7 @@ def test_lost_points_are_held_only_if_the_solution_depends_on_a_cell_that_failed
     cells.append(v4.new_code_cell("check()", metadata={"nbgrader": {"grade_id": "check"}}))
     question = Question("check", "lab01", ("encode",), 4.0, 0, 1)
     grades = [replace(fake_grade(question), points=points, text=report) for points in (1.0, 4.0)]
-    reviewed = hold_interrupted(v4.new_notebook(cells=cells), [question] * 2, grades, ())
+    reviewed = hold_interrupted(v4.new_notebook(cells=cells), [question] * 2, grades, {})
     assert [grade.points for grade in reviewed] == [None if held else 1.0, 4.0]
 
 

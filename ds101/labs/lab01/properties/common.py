@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from ds101.checks.result import CheckResult
 from ds101.errors import CrashKind
-from ds101.labs.formatting import format_outcome, with_crash
+from ds101.labs.formatting import format_outcome
 from ds101.labs.isolated_call import Outcome, Raised
 
 CALL_TIMEOUT = 10.0  # In seconds, for encoding a message or decoding a stream, which takes milliseconds.
@@ -18,11 +17,6 @@ def raised(outcome: Outcome, kind: type[BaseException]) -> bool:
 def unwritten(outcome: Outcome) -> str:
     """Return the message of a call that raised `NotYet`, and otherwise an empty string."""
     return outcome.message if isinstance(outcome, Raised) and outcome.kind == CrashKind.NOT_YET else ""
-
-
-def with_exception(result: CheckResult, outcome: Outcome) -> CheckResult:
-    """Begin a failure with the student's line, if the call raised an exception."""
-    return with_crash(result, outcome.crash) if isinstance(outcome, Raised) else result
 
 
 def briefly(outcome: Outcome) -> str:

@@ -8,11 +8,11 @@ from typing import Any
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
 from ds101.draw.segments import Box, Row, draw_stream
 from ds101.draw.text_format import counted
-from ds101.labs.formatting import format_bytes, format_outcome, format_value
+from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, OpaqueObject, Returned
 from ds101.labs.lab01.given import LIMIT, FrameTooLarge
 from ds101.labs.lab01.harness.reference_parts import frame
-from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, raised, unwritten, with_exception
+from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, raised, unwritten
 from ds101.labs.lab01.scenarios.streams import Text, oversized_strings, simpler_strings, valid_strings
 from ds101.labs.specification import property_of
 
@@ -63,7 +63,8 @@ def frame_format(worker: IsolatedWorker, text: Text) -> CheckResult:
         return broken(headline, [f"{call}  {format_outcome(outcome)}"], rule=ACCEPTS_LIMIT)
     steps = [call, f"should return  {format_bytes(expected)}", format_outcome(outcome)]
     if not isinstance(outcome, Returned):
-        return with_exception(broken(f"{call} {briefly(outcome)}.", steps, rule=RETURNS_BYTES), outcome)
+        failure = broken(f"{call} {briefly(outcome)}.", steps, rule=RETURNS_BYTES)
+        return with_exception(failure, outcome)
     actual = outcome.value
     if not isinstance(actual, bytes):
         kind = actual if isinstance(actual, OpaqueObject) else OpaqueObject(type(actual).__name__)
@@ -93,9 +94,8 @@ def size_limit(worker: IsolatedWorker, text: Text) -> CheckResult:
     if next_step := unwritten(outcome):
         return to_do(next_step)
     result = format_outcome(outcome, _format_size, place=False)
-    return with_exception(
-        broken(f"A message of {size:,} bytes did not raise FrameTooLarge: {call} {result}.", steps), outcome
-    )
+    failure = broken(f"A message of {size:,} bytes did not raise FrameTooLarge: {call} {result}.", steps)
+    return with_exception(failure, outcome)
 
 
 def _format_call(text: Text) -> str:

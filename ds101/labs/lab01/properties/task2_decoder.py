@@ -11,9 +11,9 @@ from typing import Any
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
 from ds101.draw.picture import Picture
 from ds101.draw.segments import Box, Row, draw_stream
-from ds101.labs.formatting import format_bytes, format_outcome, format_value
+from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import Died, IsolatedWorker, Outcome, Raised, Returned, TimedOut, capture_error
-from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, unwritten, with_exception
+from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, unwritten
 from ds101.labs.lab01.scenarios.streams import Stream, joined_frames, segmented_streams, simpler_streams, split_frames
 from ds101.labs.specification import property_of
 
@@ -118,25 +118,18 @@ def _check_stream(worker: IsolatedWorker, stream: Stream) -> CheckResult:
             rule = INDEPENDENT_DECODERS if stream.interleaved else _rule_behind(outcome, expected)
             steps = format_feeds(pieces, outcomes[:number])
             steps[-1] += f"   ← should be {format_value(expected)}"
-            return with_exception(
-                broken(
-                    f"{headline} {INTERLEAVED}" if stream.interleaved else headline,
-                    steps,
-                    draw=_drawing(stream),
-                    rule=rule,
-                ),
-                outcome,
+            failure = broken(
+                f"{headline} {INTERLEAVED}" if stream.interleaved else headline, steps, draw=_drawing(stream), rule=rule
             )
+            return with_exception(failure, outcome)
     steps = format_feeds(pieces, outcomes)
     if len(outcomes) <= len(pieces):
         return broken("Decoding ended before the last piece of the stream.", steps, rule=CALLS_RETURN)
     if isinstance(outcomes[-1], Raised):
-        return with_exception(
-            broken(
-                f"The stream ended between two frames, but finish() {briefly(outcomes[-1])}.", steps, rule=CLEAN_END
-            ),
-            outcomes[-1],
+        failure = broken(
+            f"The stream ended between two frames, but finish() {briefly(outcomes[-1])}.", steps, rule=CLEAN_END
         )
+        return with_exception(failure, outcomes[-1])
     return holds(steps=steps, draw=_drawing(stream))
 
 

@@ -11,11 +11,11 @@ from random import Random
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
-from ds101.labs.formatting import format_outcome
+from ds101.labs.formatting import format_outcome, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned, TimedOut
 from ds101.labs.lab01.given import LIMIT
 from ds101.labs.lab01.harness.timing_noise import broken_unless_busy
-from ds101.labs.lab01.properties.common import CALL_TIMEOUT, unwritten, with_exception
+from ds101.labs.lab01.properties.common import CALL_TIMEOUT, unwritten
 from ds101.labs.lab01.scenarios.streams import Stream, cut_every
 from ds101.labs.specification import property_of
 from ds101.verdict import Verdict

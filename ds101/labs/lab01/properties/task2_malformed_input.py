@@ -5,11 +5,11 @@ from __future__ import annotations
 from itertools import pairwise
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
-from ds101.labs.formatting import format_bytes, format_outcome
+from ds101.labs.formatting import format_bytes, format_outcome, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, Returned
 from ds101.labs.lab01.given import LIMIT, FrameTooLarge, Truncated
 from ds101.labs.lab01.harness.reference_parts import frame
-from ds101.labs.lab01.properties.common import briefly, raised, unwritten, with_exception
+from ds101.labs.lab01.properties.common import briefly, raised, unwritten
 from ds101.labs.lab01.properties.task2_decoder import (
     ACCEPTS_VALID_BYTES,
     CLEAN_END,
@@ -69,9 +69,8 @@ def _check_rejection(
     steps = format_feeds(pieces, outcomes)
     rule = REJECTS_LENGTH if error is FrameTooLarge else REJECTS_INVALID_UTF8
     if not (len(valid) < len(outcomes) <= len(pieces) and raised(outcomes[-1], error)):
-        return with_exception(
-            broken(f"{problem}, but feed did not raise {error.__name__} for it.", steps, rule=rule), outcomes[-1]
-        )
+        failure = broken(f"{problem}, but feed did not raise {error.__name__} for it.", steps, rule=rule)
+        return with_exception(failure, outcomes[-1])
     if may_postpone and len(outcomes) == len(pieces) and outcomes[-2] != Returned([case.before[-1]]):
         return broken(
             f"{problem}, but feed neither rejected it at once nor returned the message before it.",
@@ -134,18 +133,17 @@ def truncation_detection(worker: IsolatedWorker, case: StreamPrefix) -> CheckRes
     if next_step := unwritten(last):
         return to_do(next_step)
     if len(outcomes) <= len(pieces):
-        return with_exception(
-            broken(
-                f"The bytes so far are valid, but feed {briefly(last)}.",
-                format_feeds(pieces, outcomes),
-                rule=ACCEPTS_VALID_BYTES,
-            ),
-            last,
+        failure = broken(
+            f"The bytes so far are valid, but feed {briefly(last)}.",
+            format_feeds(pieces, outcomes),
+            rule=ACCEPTS_VALID_BYTES,
         )
+        return with_exception(failure, last)
     steps = [f"feed({format_bytes(piece)})" for piece in pieces[-MAX_STEPS:]] + [f"finish()  {format_outcome(last)}"]
     steps[:0] = [f"… {len(pieces) - MAX_STEPS} earlier pieces"] if len(pieces) > MAX_STEPS else []
     if raised(last, Truncated) if is_truncated else isinstance(last, Returned):
         return holds(steps=steps)
     rule = DETECTS_TRUNCATION if is_truncated else CLEAN_END
     position = "inside a frame" if is_truncated else "between two frames"
-    return with_exception(broken(f"The stream ended {position}, but finish() {briefly(last)}.", steps, rule=rule), last)
+    failure = broken(f"The stream ended {position}, but finish() {briefly(last)}.", steps, rule=rule)
+    return with_exception(failure, last)

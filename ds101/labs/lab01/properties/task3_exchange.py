@@ -11,7 +11,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, holds, to_do
 from ds101.draw.text_format import counted
-from ds101.labs.formatting import format_bytes, format_outcome, format_value
+from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
 from ds101.labs.lab01.given import Address, Replacements, Truncated, replaced, set_buffers
 from ds101.labs.lab01.harness.peers import SMALL_BUFFER, Peer, ample_timeout, reset_on_close
@@ -19,7 +19,7 @@ from ds101.labs.lab01.harness.reference_parts import frame
 from ds101.labs.lab01.harness.slicing_relay import sliced
 from ds101.labs.lab01.harness.timing_noise import STALL_TIMEOUT, broken_unless_busy
 from ds101.labs.lab01.partial_socket import PartialSocket
-from ds101.labs.lab01.properties.common import briefly, raised, unwritten, with_exception
+from ds101.labs.lab01.properties.common import briefly, raised, unwritten
 from ds101.labs.lab01.properties.substitution import DependentPart, with_correct_dependencies
 from ds101.labs.lab01.scenarios.connections import (
     REPLY,
@@ -136,9 +136,8 @@ def complete_reply(client: Client, case: Conversation) -> CheckResult:
         if actual != correct:
             headline = f"The peer replied {format_value(correct)}, but exchange returned {format_value(actual)}."
             return broken_unless_busy(headline, steps, rule)
-    return with_exception(
-        broken_unless_busy(f"exchange should return the peer's reply, but it {briefly(outcome)}.", steps, rule), outcome
-    )
+    failure = broken_unless_busy(f"exchange should return the peer's reply, but it {briefly(outcome)}.", steps, rule)
+    return with_exception(failure, outcome)
 
 
 def _rule_behind(received: bytes, messages: Sequence[str]) -> Requirement:
@@ -179,16 +178,17 @@ def complete_send(client: Client, case: SlowReader) -> CheckResult:
         f"the peer {progress}",
     ]
     if len(received) < case.size + 4:
-        return with_exception(broken_unless_busy(f"The peer {progress}.", steps, SENDS_WHOLE_FRAME), outcome)
+        failure = broken_unless_busy(f"The peer {progress}.", steps, SENDS_WHOLE_FRAME)
+        return with_exception(failure, outcome)
     if received != frame(message):
         return broken_unless_busy(
             "The bytes that the peer received differ from the message's frame.", steps, SENDS_UNCHANGED
         )
     if outcome != Returned(REPLY):
-        return with_exception(
-            broken_unless_busy(f"The peer replied {REPLY!r}, but exchange {briefly(outcome)}.", steps, RETURNS_REPLY),
-            outcome,
+        failure = broken_unless_busy(
+            f"The peer replied {REPLY!r}, but exchange {briefly(outcome)}.", steps, RETURNS_REPLY
         )
+        return with_exception(failure, outcome)
     return holds(steps=steps)
 
 
@@ -224,6 +224,5 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
     if outcome == Returned(REPLY) if case.size == len(reply) else raised(outcome, Truncated) or is_reset_error:
         return holds(steps=steps)
     rule = RETURNS_REPLY if case.size == len(reply) else DETECTS_DISCONNECT
-    return with_exception(
-        broken_unless_busy(f"exchange should {expectation}, but it {briefly(outcome)}.", steps, rule), outcome
-    )
+    failure = broken_unless_busy(f"exchange should {expectation}, but it {briefly(outcome)}.", steps, rule)
+    return with_exception(failure, outcome)

@@ -7,12 +7,12 @@ import time
 from functools import partial
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive, to_do
-from ds101.labs.formatting import format_outcome, format_value
+from ds101.labs.formatting import format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import Returned, TimedOut
 from ds101.labs.lab01.harness.peers import LARGE_MESSAGE, SMALL_BUFFER, Peer
 from ds101.labs.lab01.harness.reference_parts import frame
 from ds101.labs.lab01.harness.timing_noise import broken_unless_busy, retry_with_longer_timeouts
-from ds101.labs.lab01.properties.common import briefly, raised, unwritten, with_exception
+from ds101.labs.lab01.properties.common import briefly, raised, unwritten
 from ds101.labs.lab01.properties.substitution import with_correct_dependencies
 from ds101.labs.lab01.properties.task3_exchange import RETURNS_REPLY, Client, exchange_property
 from ds101.labs.lab01.scenarios.connections import ANSWERS_LATE, HELLO, SlowPeer, slow_peers
@@ -115,10 +115,10 @@ def _check_expiry(client: Client, kind: str, timeout: float) -> CheckResult:
     if isinstance(outcome, TimedOut):
         return broken_unless_busy(f"{premise} {briefly(outcome)}.", steps, ENDS_IN_TIME)
     if not raised(outcome, TimeoutError):
-        return with_exception(
-            broken(f"exchange should raise TimeoutError, but it {briefly(outcome)}.", steps, rule=RAISES_TIMEOUT_ERROR),
-            outcome,
+        failure = broken(
+            f"exchange should raise TimeoutError, but it {briefly(outcome)}.", steps, rule=RAISES_TIMEOUT_ERROR
         )
+        return with_exception(failure, outcome)
     if end - begin < 0.9 * timeout:
         return broken(f"{premise} gave up after {end - begin:.2g} s.", steps, rule=USES_FULL_TIMEOUT)
     if end - peer.accepted_at > 1.5 * timeout:
