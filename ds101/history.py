@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal
 
 from ds101.errors import Mistake
@@ -32,6 +32,7 @@ class Operation:
         ended: The time at which the operation ended, or None if it is still open.
         outcome: One of "ok", "fail" and "info", or "open" if the operation has not ended.
         reply: The reply message, if the outcome is "ok".
+        timed: False if `began` and `ended` only order the operations, because the model checker has no clock.
     """
 
     client: str
@@ -41,6 +42,7 @@ class Operation:
     ended: Seconds | None = None
     outcome: Outcome = "open"
     reply: Any = None
+    timed: bool = field(default=True, kw_only=True, compare=False)
 
     def __repr__(self) -> str:
         end = "..." if self.ended is None else f"{self.ended:.4f}"

@@ -5,13 +5,14 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from ds101.errors import Inconclusive, MessageStorm, Mistake, NodeError
+from ds101.errors import Inconclusive, Mistake, NodeError
 from ds101.labs.checking import accepting_any_design
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property, find_lab
-from ds101.labs.stages.explain_failure import format_replay
+from ds101.labs.stages.base import BaseStage, TrialStage, stages_of
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.replay import replay_run
-from ds101.labs.stages.trial_runner import check_run, run_trial
+from ds101.labs.stages.trial_runner import retry_trial
 from ds101.trials.trial import trial_from
 from ds101.verdict import Verdict
 from ds101.world.watchdog import handler_timeout
@@ -26,39 +27,35 @@ def fails_again(*arguments: Any) -> bool:
     """
     *solution, (names, lab, title, stage_name, encoded_run, size) = arguments
     parts, prop = dict(zip(names, solution, strict=True)), find_lab(lab).property(title)
-    stage = next(stage for stage in prop.data["stages"] if stage.name == stage_name)
+    stage = next(stage for stage in stages_of(prop) if stage.name == stage_name)
     with accepting_any_design():
-        if stage.kind == "simulation":
-            return _trial_fails(prop, stage, parts, encoded_run)
+        if simulated := stage.simulated:
+            return _trial_fails(prop, simulated, parts, encoded_run)
         if encoded_run:
             with suppress(Mistake):  # A notebook may refuse the solution at a point where the judge saw a crash.
                 return _schedule_fails(prop, stage, parts, encoded_run)
         return _search_fails(prop, stage, parts, size)
 
 
-def _trial_fails(prop: Property, stage: Any, parts: Parts, line: str) -> bool:
-    """Run a trial through its stage, which unlike a replay applies the same limits as the original run."""
+def _trial_fails(prop: Property, stage: TrialStage, parts: Parts, line: str) -> bool:
     try:
         nodes = nodes_for(stage, parts)
     except Mistake:
         return True
     trial = trial_from(line, nodes)
     try:
-        run = run_trial(stage, lambda: nodes, trial)
+        return retry_trial(prop, stage, nodes, trial) is not None
     except (Mistake, NodeError):  # The solution could not be started.
         return True
-    if isinstance(run.error, MessageStorm) and stage.may_abandon(trial):
-        return False
-    return check_run(prop, run).verdict is Verdict.BROKEN
 
 
-def _schedule_fails(prop: Property, stage: Any, parts: Parts, schedule: str) -> bool:
-    line = f"{prop.title} {format_replay(stage.name, 'order', schedule)}"
+def _schedule_fails(prop: Property, stage: BaseStage, parts: Parts, schedule: str) -> bool:
+    line = str(ReplayLine(prop.title, stage.name, Runtime.MODEL_CHECKER, schedule))
     with handler_timeout():
         return replay_run(prop, parts, line).verdict is Verdict.BROKEN
 
 
-def _search_fails(prop: Property, stage: Any, parts: Parts, size: int) -> bool:
+def _search_fails(prop: Property, stage: BaseStage, parts: Parts, size: int) -> bool:
     """Repeat a whole search, because the model checker refused the solution without giving a schedule."""
     search = stage.begin(parts, [prop], Effort(size=size))
     for _ in search.search(prop):

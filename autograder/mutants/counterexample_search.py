@@ -32,10 +32,11 @@ from autograder.mutants.rules import MODEL_CHECKER, clause
 from ds101.errors import Mistake
 from ds101.labs.checking import accepting_any_design
 from ds101.labs.specification import Effort, Property, find_lab
-from ds101.labs.stages import ModelCheckStage, SimulationStage
+from ds101.labs.stages import ModelCheckStage
+from ds101.labs.stages.base import TrialStage
 from ds101.labs.stages.discard_output import discard_output
-from ds101.labs.stages.explain_failure import format_replay
 from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.model_check import explored_stages
 from ds101.trials.generator import GeneratedTrials
 from ds101.verdict import Verdict
 
@@ -106,8 +107,8 @@ class Search:
         for prop in self._properties:
             if "cases" in prop.data:
                 self._advance(mutant, prop, prop.title, self._test_cases(mutant, prop), budget)
-            for stage in prop.data.get("stages", ()):
-                if isinstance(stage, ModelCheckStage) and self._wants_schedule(mutant, prop):
+            for stage in explored_stages(prop):
+                if self._wants_schedule(mutant, prop):
                     self._model_check(mutant, prop, stage, budget)
             simulations = list(simulated_stages(prop))
             for simulation in simulations:
@@ -140,9 +141,9 @@ class Search:
         search = limited.begin(solution(self.lab, mutant.name), [prop], Effort())
         list(search.search(prop))
         if (failure := search.outcomes[prop.title].failure) and failure.source:
-            self.offer(mutant.name, f"{prop.title} {format_replay(stage.name, 'order', failure.source.schedule)}")
+            self.offer(mutant.name, str(failure.replay_line(prop)))
 
-    def _trials(self, mutant: Mutant, stage: SimulationStage) -> Iterator[int]:
+    def _trials(self, mutant: Mutant, stage: TrialStage) -> Iterator[int]:
         """Run a stage's trials, check all of its properties, and yield the number of events so far after each run."""
         nodes, events = nodes_for(stage, solution(self.lab, mutant.name)), 0
         properties = [prop for prop in self._properties if stage in simulated_stages(prop)]

@@ -39,11 +39,11 @@ def _smaller_trial(prop: Property, case: Case) -> str:
         return broken("") if rules_broken_by(prop, run).issuperset(case.rules) else holds()
 
     simulated = simulated_trial(prop, solution(prop.lab, case.mutant), case.replay)
-    if simulated is None or not prop.data.get("show_run", True):  # Such a property measures a fixed workload.
+    if simulated is None or not prop.shows_run:  # Such a property measures a fixed workload.
         return case.replay
     stage, nodes, trial = simulated
     budget = ShrinkBudget(MAX_WORK)
-    shrinker = Shrinker(trial, nodes, check, budget, stage.shrinking, safety=not prop.data.get("liveness"))
+    shrinker = Shrinker(trial, nodes, check, budget, stage.shrinking, safety=not prop.is_liveness)
     shrinker.remove_in_bulk()
     shrinker.remove_one_by_one()
     return simulated_line(prop, stage, shrinker.trial)

@@ -20,12 +20,12 @@ from autograder.mutants.rules import rules_of
 from ds101.checks.result import CheckResult
 from ds101.errors import Mistake
 from ds101.labs.checking import accepting_any_design, select
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property, find_lab
-from ds101.labs.stages import ProcessStage, SimulationStage
-from ds101.labs.stages.explain_failure import format_replay
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.base import TrialStage, stages_of
+from ds101.labs.stages.replay import parse_replay
 from ds101.labs.stages.trial_runner import check_run
-from ds101.trials.trial import Nodes, Trial, trial_from
+from ds101.trials.trial import Nodes, Trial
 from ds101.verdict import Verdict
 
 REGENERATE = "Run `make counterexamples`."
@@ -107,28 +107,23 @@ def case_line(prop: Property, case: Any) -> str:
     return f"{prop.title} {msgspec.json.encode(case).decode()}"
 
 
-def simulated_stages(prop: Property) -> Iterator[SimulationStage]:
+def simulated_stages(prop: Property) -> Iterator[TrialStage]:
     """Yield a property's stages that run trials. Those for real processes are simulated too, to be repeatable."""
-    for stage in prop.data.get("stages", ()):
-        if isinstance(stage, SimulationStage):
-            yield stage
-        elif isinstance(stage, ProcessStage):
-            yield SimulationStage(stage.name, stage.nodes, stage.trials, shrinking=stage.shrinking)
+    return (stage.simulated for stage in stages_of(prop) if stage.simulated)
 
 
-def simulated_line(prop: Property, stage: SimulationStage, trial: Trial) -> str:
+def simulated_line(prop: Property, stage: TrialStage, trial: Trial) -> str:
     """Return the replay line of a simulated trial."""
-    return f"{prop.title} {format_replay(stage.name, 'day', trial.line())}"
+    return str(ReplayLine(prop.title, stage.name, Runtime.SIMULATION, trial.line()))
 
 
-def simulated_trial(prop: Property, parts: Parts, line: str) -> tuple[SimulationStage, Nodes, Trial] | None:
+def simulated_trial(prop: Property, parts: Parts, line: str) -> tuple[TrialStage, Nodes, Trial] | None:
     """Decode the replay line of a simulated trial, or return None for any other line."""
-    for stage in simulated_stages(prop):
-        prefix = f"{prop.title} {format_replay(stage.name, 'day', '')}"
-        if line.startswith(prefix):
-            nodes = nodes_for(stage, parts)
-            return stage, nodes, trial_from(line.removeprefix(prefix), nodes)
-    return None
+    if not prop.stages or ReplayLine.parse(prop, line).runtime is not Runtime.SIMULATION:
+        return None
+    parsed = parse_replay(prop, parts, line)
+    stage = parsed.stage.simulated
+    return None if stage is None or parsed.line.is_interleaving else (stage, parsed.nodes, parsed.trial())
 
 
 def replay(prop: Property, parts: Parts, line: str) -> CheckResult:
@@ -159,13 +154,15 @@ def replay_reference(lab: str, line: str) -> CheckResult:
     A schedule of the model checker may deliver a message that only the mutant sends. The reference solution follows
     such a schedule as far as it can.
     """
+    prop = property_of_line(lab, line)
     while True:
         try:
-            return replay(property_of_line(lab, line), solution(lab, REFERENCE), line)
+            return replay(prop, solution(lab, REFERENCE), line)
         except Mistake:
-            if not line.partition(": order ")[2]:
+            parsed = ReplayLine.parse(prop, line) if prop.stages else None
+            if parsed is None or parsed.has_trial or not parsed.schedule:
                 raise
-            line = f"{line.rstrip().rpartition(' ')[0]} "
+            line = str(parsed.with_run("", parsed.schedule.rpartition(" ")[0]))
 
 
 def problems_with(lab: str, case: Case, *, needs_requirement: bool = False) -> Iterator[str]:

@@ -12,20 +12,18 @@ from typing import Any
 import cloudpickle
 
 from ds101.labs.specification import Parts
-from ds101.labs.stages import ModelCheckStage
 from ds101.labs.stages.replay import Replay, parse_replay
 from ds101.model.node import Node, attributes_of, handler_for, new_node, start_node
 from ds101.model.stable_text import stable_repr
 from ds101.model.storage import Storage
 from ds101.world.effects import Logged, Saved
 from ds101.world.handler_run import NodeContext
-from ds101.world.name_validation import classes_by_name
 from ds101.world.step_observer import HandlerCall, observing_steps
 
 
 def faulty_events(replay: Replay, line: str, buggy: Parts, reference: Parts) -> set[str]:
     """Return the IDs of the events that trigger the faulty steps of a replay."""
-    reference_classes = _classes_of(parse_replay(replay.prop, reference, line))
+    reference_classes = parse_replay(replay.prop, reference, line).classes()
     renamed = _corresponding_classes(buggy, reference)
     faulty: set[str] = set()
 
@@ -38,12 +36,6 @@ def faulty_events(replay: Replay, line: str, buggy: Parts, reference: Parts) -> 
     with observing_steps(observe), redirect_stdout(io.StringIO()):
         _, trace = replay.perform()
     return faulty.intersection(event.id for event in trace)
-
-
-def _classes_of(replay: Replay) -> dict[str, type[Node]]:
-    if isinstance(replay.stage, ModelCheckStage):
-        return classes_by_name(replay.nodes, replay.stage.n)
-    return replay.trial().classes(replay.nodes)
 
 
 def _corresponding_classes(buggy: Parts, reference: Parts) -> dict[type, type]:

@@ -93,12 +93,15 @@ def _reason(violation: FirstViolation, model: Model, *, real_time: bool) -> str:
 
 
 def format_operation(operation: Operation, model: Model) -> str:
-    """Format an operation with its client and time interval."""
-    return f"{operation.client}'s {model.label(operation)} ({format_interval(operation)})"
+    """Format an operation with its client, and with its time interval if it has one."""
+    label = f"{operation.client}'s {model.label(operation)}"
+    return f"{label} ({format_interval(operation)})" if operation.timed else label
 
 
 def format_interval(operation: Operation) -> str:
-    """Format an operation's time interval in seconds."""
+    """Format an operation's time interval in seconds, or return an empty string if its history has no times."""
+    if not operation.timed:
+        return ""
     if operation.outcome != "ok" or operation.ended is None:
         return f"from {clock(operation.began)} s"
     return f"{clock(operation.began)}–{clock(operation.ended)} s"

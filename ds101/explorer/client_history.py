@@ -62,7 +62,8 @@ def _operation(
 ) -> Operation:
     record = records[number]
     call: Any = client.call_after(records[:number])
-    operation = Operation(client.name, call.node, call.request, began, outcome=record.outcome)  # type: ignore[arg-type]
+    outcome: Any = record.outcome
+    operation = Operation(client.name, call.node, call.request, began, outcome=outcome, timed=False)
     if record.reply is not None:
         operation.reply = decode_body(types[record.reply[0]], msgspec.json.decode(record.reply[1]))
     return operation

@@ -39,15 +39,16 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 
 - evaluator.py        `judge_in_stages`, which runs the stages of each property in order
 - stage_workers.py    processes that run a check's later stages in the meantime
-- base.py             the key and the display name that every stage has
+- base.py             what every stage can do, and the base class of those that run trials
 - student_nodes.py    subclasses of a student's node with settings, stub handlers or a size probe
+- student_view.py     a run without the names that belong to the harness
 - harness_nodes.py    building a stage's nodes so that a student's message cannot crash the course's nodes
 - extra_messages.py   how the harness and the properties treat message types that a student defines
 - client_replies.py   checking that each client got a reply of the right type
 - violations.py       `Violations`, in which a reference model collects the rules that a run breaks
-- model_check.py      `ModelCheckStage`, which explores every interleaving
-- simulation.py       `SimulationStage`, which runs trials in the simulation
-- processes.py        `ProcessStage`, which runs trials on real processes
+- model_check.py      `ModelCheckStage`, which explores every interleaving, and its failure
+- simulation.py       `SimulationStage`, which runs trials in the simulation, and its failure
+- processes.py        `ProcessStage`, which runs trials on real processes, and its failure
 - builder.py          `StageBuilder`, which creates the stages that run the same nodes
 - parallel.py         running several trials on real processes at the same time
 - trial_runner.py     running each trial once and checking all properties against it
@@ -55,7 +56,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - attribution.py      deciding whether the solution, the harness or the machine caused an error
 - jitter.py           measuring the machine's scheduling delays during a run
 - discard_output.py   suppressing the output of nodes
-- stage_result.py     the result of one stage for one property
+- stage_result.py     the result of one stage for one property, and the base class of failures
 - explain_failure.py  shrinking a failing run, and adding its steps, diagram and replay line
 - trace_filters.py    reducing a failing run to the events that a student needs to see
 - pinned_steps.py     the steps that a report never leaves out

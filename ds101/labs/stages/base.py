@@ -1,31 +1,124 @@
-"""The base class of all stages."""
+"""What every stage can do, whichever runtime it uses."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from random import Random
+from typing import ClassVar, cast
 
+from ds101.checks.result import CheckResult
+from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.specification import Effort, Parts, Property
+from ds101.labs.stages.stage_result import Failure, StageResult
+from ds101.trace import Trace
+from ds101.trials import Run, Trial
 from ds101.trials.reductions import ShrinkRules
-from ds101.trials.trial import Settings
+from ds101.trials.trial import Nodes, Settings
+
+Trials = Callable[[Random, int], Iterator[Trial]]
+Outcome = Callable[[], Run]
 
 
 @dataclass(frozen=True)
-class BaseStage:
-    """The names of a stage.
+class BaseStage(ABC):
+    """A runtime together with the nodes to run in it.
 
     Attributes:
         name: The stage's key. It seeds the stage's random generator and appears in replay lines, so it must not change
             once a lab is in use.
+        nodes: Builds a node class, or a mapping from node names to classes, from the student's parts.
         display_name: The name that reports and progress messages show. It defaults to `name`.
         former_stages: The keys of the stages that this one replaces, each with the settings that build its nodes.
             Replay lines from earlier releases need them.
         shrinking: What the lab's system model permits when a failing trial is shrunk. By default, no node is removed.
+        kind: The name by which `Effort.worlds` selects the stage.
+        runtimes: The runtimes whose replay lines the stage can repeat.
+        real_time: Whether the stage runs on real processes in wall-clock time, so that the machine's load matters.
     """
 
     name: str
+    nodes: Callable[[Parts], Nodes]
     display_name: str = field(default="", kw_only=True)
     former_stages: Mapping[str, Settings] = field(default_factory=dict, kw_only=True, compare=False)
     shrinking: ShrinkRules = field(default_factory=ShrinkRules, kw_only=True, compare=False)
+    kind: ClassVar[str]
+    runtimes: ClassVar[tuple[Runtime, ...]]
+    real_time: ClassVar[bool] = False
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "display_name", self.display_name or self.name)
+
+    @abstractmethod
+    def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> StageRunner:
+        """Prepare to search this stage for violations of the properties in `asked`."""
+
+    @abstractmethod
+    def repeat(self, prop: Property, nodes: Nodes, line: ReplayLine) -> tuple[CheckResult, Trace]:
+        """Repeat a run, and return the property's result with the trace, which ends at a safety violation.
+
+        A handler that is stuck in an infinite loop is interrupted, which crashes its node.
+
+        Raises:
+            Mistake: If the encoded run is malformed, or one of its steps is not possible with these nodes.
+            HarnessError: If a run on real processes could not be completed.
+        """
+
+    @property
+    def simulated(self) -> TrialStage | None:
+        """The stage that runs the same trials in the simulation, or None if this stage has no trials."""
+        return None
+
+
+@dataclass(frozen=True)
+class TrialStage(BaseStage):
+    """A stage that runs trials.
+
+    Attributes:
+        trials: Generates the trials from a random generator and a size, which is 1 by default and larger in grading.
+    """
+
+    trials: Trials
+    runtimes = (Runtime.SIMULATION, Runtime.PROCESSES)
+
+    @abstractmethod
+    def run(self, nodes: Nodes, trial: Trial) -> Run:
+        """Run one trial."""
+
+    @abstractmethod
+    def runs(self, nodes: Callable[[], Nodes], trials: Iterator[Trial]) -> Iterator[tuple[Trial, Outcome]]:
+        """Yield each trial with a function that returns its run, or raises the error that prevented it."""
+
+    @abstractmethod
+    def may_abandon(self, trial: Trial, /) -> bool:
+        """Return whether a solution may exceed the limits on events and bytes in this trial."""
+
+    @abstractmethod
+    def confirmed(self, prop: Property, nodes: Nodes, trial: Trial, result: CheckResult, /) -> CheckResult:
+        """Return the final result for a trial that appears to break the property."""
+
+    @abstractmethod
+    def failure(self, trial: Trial, result: CheckResult, run: Run | None) -> Failure:
+        """Return the failure of a trial. There is no run if the solution could not be started."""
+
+
+class StageRunner(ABC):
+    """The search of one stage with one solution, whose runs all of the stage's properties share."""
+
+    stage: BaseStage
+
+    def __init__(self, parts: Parts, asked: Iterable[Property]) -> None:
+        self.parts = parts
+        self._unbroken = {prop.title: prop for prop in asked}
+        self.outcomes = {title: StageResult() for title in self._unbroken}
+        self.runs = 0  # Only trials count as runs.
+
+    @abstractmethod
+    def search(self, prop: Property) -> Iterator[str]:
+        """Search until the property is broken or nothing is left to try, yielding progress messages."""
+
+
+def stages_of(prop: Property) -> Sequence[BaseStage]:
+    """Return a property's stages with their full type, which the lab's specification does not depend on."""
+    return cast("Sequence[BaseStage]", prop.stages)

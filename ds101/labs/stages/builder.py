@@ -6,9 +6,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from ds101.labs.specification import Parts
+from ds101.labs.stages.base import Trials
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage
-from ds101.labs.stages.trial_runner import Trials
 from ds101.trials.reductions import ShrinkRules
 from ds101.trials.trial import Nodes, Settings
 

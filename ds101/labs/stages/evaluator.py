@@ -12,17 +12,16 @@ from time import monotonic
 from typing import Any
 
 from ds101.checks.result import CheckResult, holds, inconclusive
-from ds101.errors import Ds101Error, MessageStorm, Mistake
+from ds101.errors import Ds101Error, Mistake
 from ds101.host import IN_BROWSER
-from ds101.labs.specification import DEFER, Effort, Parts, Property, Stage, find_lab
+from ds101.labs.replay_line import Runtime
+from ds101.labs.specification import DEFER, Effort, Parts, Property, find_lab
+from ds101.labs.stages.base import BaseStage, stages_of
 from ds101.labs.stages.discard_output import discard_output
-from ds101.labs.stages.explain_failure import explain_failure, format_replay, with_evidence
-from ds101.labs.stages.model_check import ModelCheck
 from ds101.labs.stages.replay import parse_replay, replay_run, replay_with_changed_code
-from ds101.labs.stages.simulation import SimulationStage
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.labs.stages.stage_workers import PassedStage, StageWorkers
-from ds101.labs.stages.trial_runner import TrialRunner, check_run, run_trial
+from ds101.labs.stages.trial_runner import check_run, retry_trial
 from ds101.trials import Evidence
 from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
@@ -46,13 +45,13 @@ def judge_in_stages(parts: Parts, asked: Sequence[Property], effort: Effort) -> 
     return StageEvaluator(parts, asked, effort)
 
 
-def _stages_of(prop: Property) -> Iterable[Stage]:
+def _valid_stages(prop: Property) -> Sequence[BaseStage]:
     stages: Any = prop.data.get("stages")
     if not (isinstance(stages, Iterable) and all(hasattr(stage, "begin") for stage in stages)):
         raise Mistake(
             f"{prop.lab}, {prop.display_name}: stages must be a tuple of stage objects, as in stages=(SIMULATED,)."
         )
-    return stages
+    return stages_of(prop)
 
 
 class StageEvaluator:
@@ -60,11 +59,11 @@ class StageEvaluator:
 
     def __init__(self, parts: Parts, asked: Sequence[Property], effort: Effort) -> None:
         self.parts, self.effort, self._asked = parts, effort, asked
-        stages = {stage.name: stage for prop in asked for stage in _stages_of(prop)}
-        self._runners: dict[str, ModelCheck | TrialRunner] = {
-            stage.name: stage.begin(parts, [prop for prop in asked if stage in prop.data["stages"]], effort)
+        stages = {stage.name: stage for prop in asked for stage in _valid_stages(prop)}
+        self._runners = {
+            stage.name: stage.begin(parts, [prop for prop in asked if stage in prop.stages], effort)
             for stage in stages.values()
-            if (not effort.worlds or stage.kind in effort.worlds) and not (IN_BROWSER and stage.kind == "processes")
+            if (not effort.worlds or stage.kind in effort.worlds) and not (IN_BROWSER and stage.real_time)
         }
         self._failures: dict[str, Failure] = {}
         self._saved: dict[str, str] = {}  # For a property that `retry` found broken, the line of the shrunk run.
@@ -99,7 +98,7 @@ class StageEvaluator:
     def _start_workers_if_due(self) -> None:
         if monotonic() >= self._start_workers_at:
             self._start_workers_at = inf
-            in_memory = [name for name, runner in self._runners.items() if runner.stage.kind != "processes"]
+            in_memory = [name for name, runner in self._runners.items() if not runner.stage.real_time]
             waiting = [name for name in in_memory if name not in self._begun]
             self._workers = StageWorkers(self.parts, self._asked, self.effort, waiting)
 
@@ -111,7 +110,7 @@ class StageEvaluator:
     def _search(self, prop: Property, stage: str) -> Generator[str, None, StageResult]:
         """Return a stage's result for a property, from a worker if one has completed the stage."""
         runner = self._runners[stage]
-        if runner.stage.kind == "processes":
+        if runner.stage.real_time:
             self._stop_workers()  # Their load could make a node miss a deadline.
         if self._workers is not None and (future := self._workers.take(stage)):
             while wait([future], WORKER_POLL_INTERVAL).not_done:
@@ -140,19 +139,19 @@ class StageEvaluator:
             return self._fatal_result
         outcomes: list[StageResult] = []
         in_memory = True
-        for stage in prop.data["stages"]:
+        for stage in stages_of(prop):
             if stage.name not in self._runners:
                 continue
-            if in_memory and stage.kind == "processes":
+            if in_memory and stage.real_time:
                 in_memory = False
                 yield DEFER
             outcomes.append((yield from self._search(prop, stage.name)))
             if failure := outcomes[-1].failure:
                 self._failures[prop.title] = failure
                 self._fatal_result = _with_coverage(failure.result, outcomes[-1:]) if failure.is_slow else None
-                return _with_coverage(replace(with_evidence(prop, failure), origin=failure.origin), outcomes[-1:])
+                return _with_coverage(failure.with_evidence(prop), outcomes[-1:])
         result = _combine(outcomes)
-        if IN_BROWSER and result.unseen and any(stage.kind == "processes" for stage in prop.data["stages"]):
+        if IN_BROWSER and result.unseen and any(stage.real_time for stage in stages_of(prop)):
             result = inconclusive(f"{result.headline} {NO_PROCESSES}" if outcomes else NO_PROCESSES)
         return _with_coverage(result, outcomes)
 
@@ -163,7 +162,7 @@ class StageEvaluator:
             return prop
         run, outcomes = failure.run, self._runners[failure.stage.name].outcomes
         runs = {title: outcome.failure.run for title, outcome in outcomes.items() if outcome.failure}
-        safety = [other for other in self._asked if runs.get(other.title) is run and not other.data.get("liveness")]
+        safety = [other for other in self._asked if runs.get(other.title) is run and not other.is_liveness]
         if len(safety) < 2:
             return safety[0] if safety else prop
         with suppress(Exception):  # A check may be unable to handle a partial run, which must not affect a verdict.
@@ -183,7 +182,7 @@ class StageEvaluator:
                         replayed, looked=result.looked, origin=result.origin, note=result.note or replayed.note
                     )
             if failure is not None:
-                return explain_failure(prop, failure, self.parts, result)
+                return failure.explain(prop, self.parts, result)
         return result
 
     def replay(self, prop: Property, line: str) -> CheckResult:
@@ -195,13 +194,7 @@ class StageEvaluator:
         failure = self._failures.get(prop.title)
         if failure is None or failure.is_slow:
             return ""
-        if failure.origin is None:  # A failure on real processes can be retried once it has been simulated.
-            is_simulated = result.replay.startswith(f"{prop.title} {format_replay(failure.stage.name, 'day', '')}")
-            return result.replay if is_simulated else ""
-        if failure.stage.kind == "orders":
-            return with_evidence(prop, failure).replay
-        stage, encoded_run = failure.origin
-        return "" if failure.run is None else f"{prop.title} {format_replay(stage, 'day', encoded_run)}"
+        return failure.line_to_retry(prop, result)
 
     def retry(self, prop: Property, line: str, shown: str) -> CheckResult | None:
         """Return the failure if a saved run still breaks the property, and otherwise None.
@@ -224,18 +217,17 @@ class StageEvaluator:
 
     def _rerun(self, prop: Property, line: str) -> CheckResult | None:
         parsed = parse_replay(prop, self.parts, line)
-        stage = parsed.stage
-        if not isinstance(stage, SimulationStage) or parsed.is_interleaving:
-            return None if parsed.runtime == "real" else replay_with_changed_code(prop, self.parts, line)
-        trial = parsed.trial()
-        run = run_trial(stage, lambda: parsed.nodes, trial)
-        result = check_run(prop, run)
-        is_abandoned = isinstance(run.error, MessageStorm) and stage.may_abandon(trial)
-        if result.verdict is not Verdict.BROKEN or result.to_do or is_abandoned:
+        if parsed.line.runtime is Runtime.PROCESSES:
             return None
-        failure = self._failures[prop.title] = Failure(stage, trial, result, run)
-        self._fatal_result = result if failure.is_slow else None
-        return replace(with_evidence(prop, failure), origin=failure.origin)
+        stage = parsed.stage.simulated
+        if stage is None or parsed.line.is_interleaving:
+            return replay_with_changed_code(prop, self.parts, line)
+        failure = retry_trial(prop, stage, parsed.nodes, parsed.trial())
+        if failure is None or failure.result.to_do:
+            return None
+        self._failures[prop.title] = failure
+        self._fatal_result = failure.result if failure.is_slow else None
+        return failure.with_evidence(prop)
 
 
 def _combine(outcomes: Sequence[StageResult]) -> CheckResult:

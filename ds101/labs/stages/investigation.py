@@ -12,11 +12,13 @@ from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, Recording, analysis, record
 from ds101.errors import Ds101Error, Mistake
 from ds101.labs.any_design import accepting_any_design
+from ds101.labs.replay_line import Runtime
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.comparison_runs import other_runs, similar_runs
 from ds101.labs.stages.crash_results import BOUNDED_TRAFFIC, HANDLER_RETURNS, NO_FLOOD
 from ds101.labs.stages.pinned_steps import steps_with_leads, steps_with_notes
 from ds101.labs.stages.replay import Replay, parse_replay
+from ds101.labs.stages.student_view import labels_for, recording_as_student_sees
 from ds101.trace import Trace
 from ds101.trials.fault_timeline import Span
 from ds101.verdict import Verdict
@@ -78,7 +80,7 @@ def stop_in_replay(prop: Property, parts: Parts, line: str, step: int) -> None:
         Mistake: If the line is for real processes or no longer applies to the solution, or if there is no such step.
     """
     replay = parse_replay(prop, parts, line)
-    if replay.runtime == "real":
+    if replay.line.runtime is Runtime.PROCESSES:
         raise Mistake("This run used real processes, so it cannot be repeated step by step.")
     with accepting_any_design():
         Debugger(record(lambda: replay.perform()[1])).pdb(step)
@@ -91,15 +93,18 @@ def _no_leads(reason: str) -> str:
 def _debugger_with_leads(replay: Replay, parts: Parts, result: CheckResult) -> Debugger:
     began = process_time()
     recording = _recording_of_failure(replay, result, began + RECORDING_SHARE * analysis.SECONDS)
+    classes = replay.classes()
+    labels = labels_for(replay.prop.lab, classes)
+    recording = recording_as_student_sees(recording, labels, classes)
     deadline = began + analysis.SECONDS - max(0.0, DISPLAY_COST * (process_time() - began) - DISPLAY_SECONDS)
     until = result.evidence.end if isinstance(result.evidence, Span) and recording.trace.timed else inf
-    leads = analysis.find_leads(recording, similar_runs(replay), other_runs(replay, parts), deadline, until)
+    leads = analysis.find_leads(recording, similar_runs(replay), other_runs(replay, parts), deadline, until, labels)
     return Debugger(recording, leads, headline=result.headline)
 
 
 def _recording_of_failure(replay: Replay, result: CheckResult, deadline: float) -> Recording:
     """Record the run again, unless that would be slow, would disturb another debugger, or gives a different run."""
-    if replay.runtime == "real":
+    if replay.line.runtime is Runtime.PROCESSES:
         raise _NotRecordedError(REAL_PROCESSES)
     if result.rule in (NO_FLOOD, BOUNDED_TRAFFIC):
         raise _NotRecordedError(FLOOD)

@@ -4,23 +4,29 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.draw.text_format import counted
 from ds101.errors import Ds101Error, Mistake, NodeError
-from ds101.explorer import Exploration, View, explore
+from ds101.explorer import Exploration, View, explore, replay
+from ds101.explorer.result import Witness
 from ds101.history import Call
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
-from ds101.labs.stages.base import BaseStage
+from ds101.labs.stages.base import BaseStage, StageRunner
 from ds101.labs.stages.crash_results import explain_crash
+from ds101.labs.stages.explain_failure import explain_run
 from ds101.labs.stages.extra_messages import GivenTypesView, extended_types
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.stage_result import Failure, StageResult
+from ds101.labs.stages.stage_result import Failure
+from ds101.model.crashes import node_error
+from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
+from ds101.trace import Trace
 from ds101.trials.trial import Nodes
 from ds101.verdict import Verdict
 from ds101.world.name_validation import classes_by_name
@@ -43,12 +49,12 @@ class ModelCheckStage(BaseStage):
         display_name: The name that reports show. It defaults to `name`.
     """
 
-    nodes: Callable[[Parts], Nodes]
     n: int | None = None
     clients: Mapping[str, Any] = field(default_factory=dict)
     states: int = 60_000
     options: Mapping[str, Any] = field(default_factory=dict)
     kind = "orders"
+    runtimes = (Runtime.MODEL_CHECKER,)
 
     def check_definition(self, node_names: Collection[str]) -> None:
         """Report a misspelled option or node. The error is not a `Mistake`, which would count against the solution."""
@@ -68,16 +74,66 @@ class ModelCheckStage(BaseStage):
         """Prepare the search for one solution. The state limit is multiplied by `effort.size`."""
         return ModelCheck(self, parts, asked, effort.size * self.states)
 
+    def classes(self, nodes: Nodes) -> dict[str, type[Node]]:
+        """Return the class of each of the stage's nodes, by name."""
+        return classes_by_name(nodes, self.n)
 
-class ModelCheck:
+    def repeat(self, prop: Property, nodes: Nodes, line: ReplayLine) -> tuple[CheckResult, Trace]:
+        """Follow a schedule, and check its last state."""
+        network = self.options.get("network", "set")
+        with handler_timeout():
+            replayed = replay(nodes, line.schedule, self.n, clients=self.clients, network=network)
+            if replayed.crash:
+                return explain_crash(node_error(replayed.crash)), replayed.trace
+            view = view_adapter(nodes, self.n)(replayed.view)
+            return replace(prop.model_check(view), hint=""), replayed.trace
+
+
+def explored_stages(prop: Property) -> list[ModelCheckStage]:
+    """Return the stages in which the model checker checks a property."""
+    return [stage for stage in prop.stages if isinstance(stage, ModelCheckStage)]
+
+
+@dataclass(frozen=True)
+class ExploredFailure(Failure):
+    """A violation that the model checker found. Its schedule is already the shortest, so it is not shrunk."""
+
+    stage: ModelCheckStage
+    source: Witness | None  # There is none if the model checker could not start.
+
+    @property
+    def _schedule(self) -> str:
+        return "" if self.source is None else self.source.schedule
+
+    @property
+    def origin(self) -> tuple[str, str]:
+        return self.stage.name, self._schedule
+
+    def trace(self, _: Property) -> Trace | None:
+        return None if self.source is None else self.source.trace
+
+    def replay_line(self, prop: Property) -> ReplayLine:
+        return ReplayLine(prop.title, self.stage.name, Runtime.MODEL_CHECKER, self._schedule)
+
+    def explain(self, prop: Property, parts: Parts, result: CheckResult) -> CheckResult:
+        if self.source is None:
+            return result
+        classes = self.stage.classes(nodes_for(self.stage, parts))
+        return explain_run(prop, result, self.source.trace, self.replay_line(prop), classes)
+
+    def line_to_retry(self, prop: Property, _: CheckResult) -> str:
+        return self.with_evidence(prop).replay
+
+
+class ModelCheck(StageRunner):
     """A search that checks all properties of a stage together, and restarts without each one that it finds broken."""
 
+    stage: ModelCheckStage
+
     def __init__(self, stage: ModelCheckStage, parts: Parts, asked: Iterable[Property], states: int) -> None:
-        self.stage, self.parts, self.states = stage, parts, states
-        self.outcomes = {prop.title: StageResult() for prop in asked}
-        self._unbroken = {prop.title: prop for prop in asked}
+        super().__init__(parts, asked)
+        self.stage, self.states = stage, states
         self._finished = False
-        self.runs = 0  # Only trials count as runs.
 
     def search(self, prop: Property) -> Iterator[str]:
         """Search until the property is broken or no further violation is found, yielding progress messages."""
@@ -142,7 +198,7 @@ class ModelCheck:
 
     def _record_failure(self, title: str, exploration: Exploration | None, result: CheckResult) -> None:
         outcome = self.outcomes[title]
-        outcome.failure = Failure(self.stage, None if exploration is None else exploration.violation, result)
+        outcome.failure = ExploredFailure(self.stage, None if exploration is None else exploration.violation, result)
         outcome.coverage = self.stage.display_name if exploration is None else self._coverage(exploration)
         del self._unbroken[title]
 
@@ -169,7 +225,7 @@ def _invariant(
     prop: Property, held: set[str], rules: dict[str, Requirement | None], adapt: Callable[[View], Any]
 ) -> Callable[[View], CheckResult]:
     """Wrap a property's check as an invariant, which adds the title to `held` when a state exercises the property."""
-    check = prop.data.get("model_check", prop.check)
+    check = prop.model_check
 
     def invariant(view: View) -> CheckResult:
         result: CheckResult = check(adapt(view))

@@ -6,22 +6,31 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from ds101.checks.result import CheckResult, inconclusive
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import MACHINE_ERRORS, HarnessError
-from ds101.labs.stages.base import BaseStage
+from ds101.labs.stages.base import Outcome, TrialStage
+from ds101.labs.stages.explain_failure import TrialFailure, with_violation
 from ds101.labs.stages.jitter import JitterProbe
 from ds101.labs.stages.parallel import run_in_parallel, run_on_cluster
-from ds101.labs.stages.trial_runner import Outcome, TrialRunner, Trials, check_run, run_trial
-from ds101.trials import Run, Trial
-from ds101.trials.trial import Nodes
+from ds101.labs.stages.simulation import SimulationStage
+from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to_violation, run_trial
+from ds101.trace import Trace
+from ds101.trials import Counterexample, Run, Trial
+from ds101.trials.evaluation import Check, evaluate
+from ds101.trials.shrink_budget import ShrinkBudget
+from ds101.trials.trial import Nodes, trial_from
 from ds101.verdict import Verdict
 
 MAX_CONFIRMATION_ATTEMPTS = 3  # A trial with a missed deadline is repeated until the machine keeps up.
 MAX_FAULT_LAG = 0.25  # The last fault may end this many seconds late, for example because a restart was slow.
+REPRODUCTION_SEEDS = 50  # The number of seeds to try when reproducing a failure in the simulation.
+REPRODUCED = "This failure occurred on real processes. The run below reproduces it in the simulation."
+NOT_REPRODUCED = "This failure occurred on real processes and could not be reproduced in simulation. It may not recur."
 
 
 @dataclass(frozen=True)
-class ProcessStage(BaseStage):
+class ProcessStage(TrialStage):
     """A stage that runs trials with each node in its own process.
 
     Attributes:
@@ -33,10 +42,14 @@ class ProcessStage(BaseStage):
         display_name: The name that reports show. It defaults to `name`.
     """
 
-    nodes: Callable[[Parts], Nodes]
-    trials: Trials
     slack: float = 0.05
     kind = "processes"
+    real_time = True
+
+    @property
+    def simulated(self) -> SimulationStage:
+        """The stage that runs the same trials in the simulation, where they can be repeated and shrunk."""
+        return SimulationStage(self.name, self.nodes, self.trials, shrinking=self.shrinking)
 
     def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> TrialRunner:
         """Prepare the trials for one solution. They run in wall-clock time, so only the first seed is used."""
@@ -58,7 +71,7 @@ class ProcessStage(BaseStage):
 
     def confirmed(self, one: Property, nodes: Nodes, trial: Trial, answer: CheckResult) -> CheckResult:
         """Confirm a failure. A missed deadline counts only if it recurs while the machine is keeping up."""
-        if not one.data.get("liveness"):
+        if not one.is_liveness:
             return answer
         for _ in range(MAX_CONFIRMATION_ATTEMPTS):
             try:
@@ -75,3 +88,55 @@ class ProcessStage(BaseStage):
             f"processes were up to {1000 * max(probe.max_delay, lag):.0f} ms late. "
             "Close other programs and check again."
         )
+
+    def failure(self, trial: Trial, result: CheckResult, run: Run | None) -> ProcessFailure:
+        """Return the failure of a trial."""
+        return ProcessFailure(self, trial, result, run)
+
+    def repeat(self, prop: Property, nodes: Nodes, line: ReplayLine) -> tuple[CheckResult, Trace]:
+        """Run a trial on real processes again, unless the line is that of its reproduction in the simulation."""
+        if line.runtime is Runtime.SIMULATION:
+            return self.simulated.repeat(prop, nodes, line)
+        trial = trial_from(line.trial, nodes)
+        run = run_trial(self, lambda: nodes, trial)
+        if run.error is None and (result := check_run(prop, run)).verdict is Verdict.BROKEN:
+            # A busy machine can make a correct solution miss a deadline.
+            result = self.confirmed(prop, nodes, trial, result)
+            if result.verdict is not Verdict.BROKEN:
+                return result, run.trace
+        return checked_up_to_violation(prop, run)
+
+
+@dataclass(frozen=True)
+class ProcessFailure(TrialFailure):
+    """A trial that failed on real processes. It can be shrunk only if some seed reproduces it in the simulation."""
+
+    stage: ProcessStage
+
+    @property
+    def origin(self) -> None:
+        return None
+
+    def replay_line(self, prop: Property) -> ReplayLine:
+        return ReplayLine(prop.title, self.stage.name, Runtime.PROCESSES, self.source.line())
+
+    def line_to_retry(self, prop: Property, result: CheckResult) -> str:
+        is_reproduced = result.replay and ReplayLine.parse(prop, result.replay).runtime is Runtime.SIMULATION
+        return result.replay if is_reproduced else ""
+
+    def shrink(self, prop: Property, nodes: Nodes, check: Check, budget: ShrinkBudget) -> Counterexample | None:
+        reserve = budget.work / 2  # The search for a seed leaves half of the budget for shrinking.
+        for seed in range(REPRODUCTION_SEEDS):
+            if budget.is_spent or budget.work < reserve:
+                break
+            trial = replace(self.source, seed=seed)
+            run = budget.run(trial, nodes, watch=False)
+            if run is not None and evaluate(check, run).verdict is Verdict.BROKEN:
+                return self.stage.simulated.failure(trial, self.result, run).shrink(prop, nodes, check, budget)
+        return None
+
+    def _shrunk_result(self, result: CheckResult, violation: CheckResult) -> CheckResult:
+        return with_violation(result, violation, REPRODUCED)
+
+    def _unshrunk_result(self, result: CheckResult, check: Callable[[], CheckResult]) -> CheckResult:
+        return with_violation(result, check(), NOT_REPRODUCED)

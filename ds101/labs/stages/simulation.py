@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from ds101.checks.result import CheckResult
+from ds101.errors import MessageStorm
+from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replay_outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
-from ds101.labs.stages.base import BaseStage
-from ds101.labs.stages.trial_runner import Outcome, TrialRunner, Trials
+from ds101.labs.stages.base import Outcome, TrialStage
+from ds101.labs.stages.explain_failure import TrialFailure, relevant_part
+from ds101.labs.stages.model_check import explored_stages
+from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to_violation
 from ds101.simulation import Simulation
-from ds101.trials import Run, Trial, TrialGenerator
-from ds101.trials.trial import Nodes
+from ds101.trace import Trace
+from ds101.trials import Counterexample, Run, ShrinkRules, Trial, TrialGenerator
+from ds101.trials.counterexample import shrink_failure
+from ds101.trials.evaluation import Check
+from ds101.trials.shrink_budget import ShrinkBudget
+from ds101.trials.trial import Nodes, trial_from
 from ds101.world.watchdog import handler_timeout
 
 # These limits apply to each trial. Correct solutions stay well below them even in a lab's largest trials.
@@ -22,10 +31,11 @@ MAX_EVENTS, MAX_BYTES = 100_000, 20_000_000
 # A correct but inefficient solution can exceed any limit in a large generated trial. Such a trial is abandoned early
 # and does not count against the solution. A real message storm also occurs in the small trials.
 LARGE_TRIAL_OPERATIONS, MAX_BYTES_IN_LARGE_TRIAL = 30, 4_000_000
+TOO_MUCH_TRAFFIC = "Your code produces too much traffic in this large trial for it to be checked, which is allowed."
 
 
 @dataclass(frozen=True)
-class SimulationStage(BaseStage):
+class SimulationStage(TrialStage):
     """A stage that runs trials in the simulation.
 
     Attributes:
@@ -35,9 +45,12 @@ class SimulationStage(BaseStage):
         display_name: The name that reports show. It defaults to `name`.
     """
 
-    nodes: Callable[[Parts], Nodes]
-    trials: Trials
     kind = "simulation"
+
+    @property
+    def simulated(self) -> SimulationStage:
+        """This stage itself."""
+        return self
 
     def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> TrialRunner:
         """Prepare the trials for one solution."""
@@ -75,3 +88,67 @@ class SimulationStage(BaseStage):
     def confirmed(self, _: Property, __: Nodes, ___: Trial, answer: CheckResult) -> CheckResult:
         """Return a failure unchanged, because the load on the machine cannot affect a simulation."""
         return answer
+
+    def failure(self, trial: Trial, result: CheckResult, run: Run | None) -> SimulatedFailure:
+        """Return the failure of a trial."""
+        return SimulatedFailure(self, trial, result, run)
+
+    def repeat(self, prop: Property, nodes: Nodes, line: ReplayLine) -> tuple[CheckResult, Trace]:
+        """Simulate a trial again, or follow the schedule to which it was shrunk."""
+        check = partial(check_run, prop)
+        with handler_timeout():
+            if line.is_interleaving:
+                run = Counterexample.replay(line.encoded_run, nodes, check).run
+            else:
+                trial = trial_from(line.trial, nodes)
+                run = self.run_watched(nodes, trial)
+                if isinstance(run.error, MessageStorm) and self.may_abandon(trial):
+                    return not_applicable(TOO_MUCH_TRAFFIC), run.trace
+                # The check may ask about a node that shrinking removed.
+                run = Counterexample(trial, check(run), run).run
+            return checked_up_to_violation(prop, run)
+
+    def run_watched(self, nodes: Nodes, trial: Trial) -> Run:
+        """Run a trial within a check's limits, and record the state changes unless there are too many events."""
+        world = partial(Simulation, latency=trial.latency, watch=True, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
+        with handler_timeout():
+            run = trial.run_unchecked(nodes, world)
+        # The changes count as events, so only a run without them can tell whether this is a flood.
+        return self.run(nodes, trial) if isinstance(run.error, MessageStorm) else run
+
+
+@dataclass(frozen=True)
+class SimulatedFailure(TrialFailure):
+    """A trial that failed in the simulation, where its seed repeats it exactly."""
+
+    stage: SimulationStage
+
+    @property
+    def origin(self) -> tuple[str, str]:
+        return self.stage.name, self.source.line()
+
+    def replay_line(self, prop: Property) -> ReplayLine:
+        return ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, self.source.line())
+
+    def line_to_retry(self, prop: Property, _: CheckResult) -> str:
+        return "" if self.run is None else str(self.replay_line(prop))
+
+    def shrink(self, prop: Property, nodes: Nodes, check: Check, budget: ShrinkBudget) -> Counterexample:
+        rules, shown = self._shrink_rules(prop), partial(relevant_part, prop)
+        return shrink_failure(self.source, nodes, check, budget, rules, safety=not prop.is_liveness, shown=shown)
+
+    def _shrink_rules(self, prop: Property) -> ShrinkRules:
+        """By default, permit only the interleavings that the property's model checking requires a solution to pass."""
+        rules = self.stage.shrinking
+        if rules.interleavings is not None:
+            return rules
+        reordering = [stage.options for stage in explored_stages(prop) if stage.options.get("network") != "fifo"]
+        return replace(
+            rules,
+            interleavings=bool(reordering),
+            early_timers=rules.early_timers and any(options.get("timers") != 0 for options in reordering),
+        )
+
+    def _slow_run(self, nodes: Nodes, run: Run) -> Run:
+        # A flood is shown as it was found. The run of a stuck handler is short, and its state changes matter.
+        return run if isinstance(run.error, MessageStorm) else self.stage.run_watched(nodes, self.source)

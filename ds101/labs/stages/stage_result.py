@@ -2,41 +2,63 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Any
+from abc import ABC, abstractmethod
+from dataclasses import dataclass, replace
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
+from ds101.labs.replay_line import ReplayLine
+from ds101.labs.specification import Parts, Property, Stage
 from ds101.labs.stages.crash_results import HANDLER_RETURNS
+from ds101.trace import Trace
 from ds101.trials import Evidence, Run
 from ds101.verdict import Verdict
 
 
-@dataclass(frozen=True, slots=True)
-class Failure:
-    """A violation, with everything that is needed to explain it later.
+@dataclass(frozen=True)
+class Failure(ABC):
+    """A violation, with everything that is needed to explain it later. Each kind of stage has a subclass.
 
     Attributes:
         stage: The stage that found the violation.
-        source: The failing trial, or the `Violation` that the model checker reported. It is None if the model checker
-            could not start.
+        source: What the stage needs to repeat the run.
         result: The result of the check.
         run: The run of the trial, if there was one.
     """
 
-    stage: Any
-    source: Any
+    stage: Stage
+    source: object
     result: CheckResult
     run: Run | None = None
 
+    @abstractmethod
+    def trace(self, prop: Property, /) -> Trace | None:
+        """Return the events of the run, or None if there is no run or the property shows only its headline."""
+
+    @abstractmethod
+    def replay_line(self, prop: Property) -> ReplayLine:
+        """Return the line that repeats the run as it was found."""
+
+    @abstractmethod
+    def explain(self, prop: Property, parts: Parts, result: CheckResult, /) -> CheckResult:
+        """Add the steps and the diagram of a short failing run to the result. This can take a few seconds."""
+
+    @abstractmethod
+    def line_to_retry(self, prop: Property, result: CheckResult, /) -> str:
+        """Return the line that a later check can try first, or an empty string. `result` is the one reported."""
+
     @property
+    @abstractmethod
     def origin(self) -> tuple[str, str] | None:
-        """The stage's key and the encoded run, or None for a run on real processes, which is not repeatable."""
-        if self.stage.kind == "simulation":
-            return self.stage.name, self.source.line()
-        if self.stage.kind == "orders":
-            return self.stage.name, "" if self.source is None else self.source.schedule
-        return None
+        """The stage's key and the encoded run, or None if the run is not repeatable."""
+
+    def with_evidence(self, prop: Property) -> CheckResult:
+        """Return the result with its origin, trace and replay line, without the cost of shrinking the run."""
+        result = replace(self.result, origin=self.origin)
+        trace = self.trace(prop)
+        if result.to_do or trace is None:
+            return result
+        return replace(result, trace=trace, replay=str(self.replay_line(prop)))
 
     @property
     def is_slow(self) -> bool:

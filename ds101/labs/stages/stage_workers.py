@@ -20,6 +20,7 @@ from ds101.errors import Ds101Error
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.isolated_call import STARTUP_TIMEOUT, IsolatedWorker, Returned
 from ds101.labs.specification import Effort, Parts, Property, find_lab
+from ds101.labs.stages.base import stages_of
 from ds101.labs.stages.stage_result import StageResult
 from ds101.processes.capacity import capacity
 from ds101.processes.progress import redirect_progress
@@ -110,12 +111,12 @@ def run_stage(lab: str, parts: Parts, titles: list[str], effort: Effort, key: st
     An empty key only loads the lab.
     """
     asked = [find_lab(lab).property(title) for title in titles]
-    stages = [stage for prop in asked for stage in prop.data["stages"] if stage.name == key]
+    stages = [stage for prop in asked for stage in stages_of(prop) if stage.name == key]
     if not stages:
         return None
-    asked = [prop for prop in asked if stages[0] in prop.data["stages"]]
+    asked = [prop for prop in asked if stages[0] in prop.stages]
     runner = stages[0].begin(parts, asked, effort)
-    outcomes: dict[str, StageResult] = runner.outcomes
+    outcomes = runner.outcomes
     with accepting_any_design(), redirect_progress(lambda _: None):
         for prop in asked:
             for _ in runner.search(prop):

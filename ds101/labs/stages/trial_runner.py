@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
+from functools import partial
 from random import Random
-from typing import Protocol
 
 from ds101.checks.result import CheckResult, checking_one_of_many
 from ds101.draw.text_format import counted
@@ -15,48 +15,26 @@ from ds101.gc_pause import gc_paused
 from ds101.labs.borrowed_code import BUILT_IN_LABS
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import HarnessError, run_reliably
+from ds101.labs.stages.base import Outcome, StageRunner, Trials, TrialStage
 from ds101.labs.stages.client_replies import wrong_reply
 from ds101.labs.stages.crash_results import ALLOWED_REPLIES, breaking, explain_crash
 from ds101.labs.stages.discard_output import discard_output
 from ds101.labs.stages.extra_messages import with_given_types
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.stage_result import Failure, StageResult
+from ds101.labs.stages.stage_result import Failure
 from ds101.model.code_transfer import KnownReferences, assuming_unchanged_code
+from ds101.trace import Trace
 from ds101.trials import Evidence, Run, Trial
 from ds101.trials.arguments import tolerating_mistakes
 from ds101.trials.evidence import evidence_of
 from ds101.trials.generator import GeneratedTrials
 from ds101.trials.trial import Nodes
+from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
 
 AUTHOR_WARNING = (
     'For the lab\'s author: the stage "{stage}" may test less than intended. This costs no points. {problem}'
 )
-
-Trials = Callable[[Random, int], Iterator[Trial]]
-Outcome = Callable[[], Run]
-
-
-class TrialStage(Protocol):
-    """A stage that runs trials."""
-
-    @property
-    def name(self) -> str: ...
-    @property
-    def display_name(self) -> str: ...
-    @property
-    def kind(self) -> str: ...
-    @property
-    def nodes(self) -> Callable[[Parts], Nodes]: ...
-    @property
-    def trials(self) -> Trials: ...
-    def run(self, nodes: Nodes, trial: Trial) -> Run: ...
-    def may_abandon(self, trial: Trial, /) -> bool: ...
-    def runs(self, nodes: Callable[[], Nodes], trials: Iterator[Trial]) -> Iterator[tuple[Trial, Outcome]]:
-        """Yield each trial with a function that returns its run, or raises the error that prevented it."""
-
-    def confirmed(self, prop: Property, nodes: Nodes, trial: Trial, result: CheckResult, /) -> CheckResult:
-        """Return the final result for a trial that appears to break the property."""
 
 
 def check_run(prop: Property, run: Run) -> CheckResult:
@@ -87,7 +65,23 @@ def run_trial(stage: TrialStage, nodes: Callable[[], Nodes], trial: Trial, first
         return stage.run(nodes(), trial)
 
     with discard_output():
-        return run_reliably(first or attempt, attempt, lambda run: run.error, real=stage.kind == "processes")
+        return run_reliably(first or attempt, attempt, lambda run: run.error, real=stage.real_time)
+
+
+def retry_trial(prop: Property, stage: TrialStage, nodes: Nodes, trial: Trial) -> Failure | None:
+    """Run a trial again and return its failure, if any. Unlike a replay, this applies the stage's own limits."""
+    run = run_trial(stage, lambda: nodes, trial)
+    if isinstance(run.error, MessageStorm) and stage.may_abandon(trial):
+        return None
+    result = check_run(prop, run)
+    return stage.failure(trial, result, run) if result.verdict is Verdict.BROKEN else None
+
+
+def checked_up_to_violation(prop: Property, run: Run) -> tuple[CheckResult, Trace]:
+    """Return a property's result for a run, with the trace up to the first violation of a safety property."""
+    if run.trace.timed and not prop.is_liveness:
+        run = truncate_at_violation(run, partial(check_run, prop))
+    return check_run(prop, run), run.trace
 
 
 class StageTrials(Iterator[Trial]):
@@ -115,19 +109,20 @@ class StageTrials(Iterator[Trial]):
             self._source.observe(run)
 
 
-class TrialRunner:
+class TrialRunner(StageRunner):
     """A runner that performs each trial of a stage at most once, and only while an unbroken property needs it."""
 
+    stage: TrialStage
+
     def __init__(self, stage: TrialStage, parts: Parts, asked: Iterable[Property], effort: Effort) -> None:
-        self.stage, self.parts = stage, parts
-        self.outcomes = {prop.title: StageResult() for prop in asked}
-        self._unbroken = {prop.title: prop for prop in asked}
+        super().__init__(parts, asked)
+        self.stage = stage
         self._source: StageTrials | None = None  # The trials of the current seed.
         self._mistakes: list[str] = []
         self._evidence = Evidence()
         self._pending = stage.runs(self._nodes, self._trials(effort))
         self._known_references: KnownReferences = {}
-        self.runs = self._abandoned = 0
+        self._abandoned = 0
 
     def _trials(self, effort: Effort) -> Iterator[Trial]:
         for random in effort.generators(self.stage.name):
@@ -154,7 +149,7 @@ class TrialRunner:
         outcome.coverage = self._coverage
         problems = self._mistakes
         # The counts on real processes differ from run to run, and one solution must get one report.
-        if self.stage.kind == "simulation":
+        if not self.stage.real_time:
             outcome.evidence = replace(evidence, inconclusive=evidence.trials - evidence.abandoned - outcome.held)
             # The mutants of a built-in lab show that its stages test something, even those without replies.
             if not problems and prop.lab not in BUILT_IN_LABS and (reason := evidence.why_insufficient()):
@@ -166,7 +161,7 @@ class TrialRunner:
     def _trial_context(self) -> Iterator[None]:
         """Pause the garbage collector during a simulated trial, and reuse the analysis of the nodes' code."""
         with ExitStack() as stack:
-            if self.stage.kind == "simulation":
+            if not self.stage.real_time:
                 stack.enter_context(gc_paused())
                 stack.enter_context(assuming_unchanged_code(self._known_references))
             yield
@@ -210,6 +205,6 @@ class TrialRunner:
                 self.outcomes[title].record(result)
 
     def _record_failure(self, title: str, trial: Trial, result: CheckResult, run: Run | None = None) -> None:
-        self.outcomes[title].failure = Failure(self.stage, trial, result, run)
+        self.outcomes[title].failure = self.stage.failure(trial, result, run)
         self.outcomes[title].coverage = self._coverage
         del self._unbroken[title]

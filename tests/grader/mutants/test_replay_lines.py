@@ -18,7 +18,6 @@ from ds101.labs.lab13.scenarios.smaller_values import smaller_values
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import explain_failure
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.stage_result import Failure
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trials import FullTrials
 from ds101.trials.reductions import requests_of, with_parts
@@ -39,7 +38,7 @@ def test_a_stored_counterexample_stays_legal_and_repeatable_when_it_is_shrunk(la
         with accepting_any_design():
             run = stage.run(nodes, trial)
             result = check_run(prop, run)
-            reported = explain_failure.explain_failure(prop, Failure(stage, trial, result, run), parts, result)
+            reported = stage.failure(trial, result, run).explain(prop, parts, result)
         assert reported.rule == result.rule
         assert list(problems_with_line(lab, parts, reported)) == []
 

@@ -15,7 +15,7 @@ from ds101.labs import check, checker, judge, report_display, saved_counterexamp
 from ds101.labs.replay_outcome import ReplayOutcome
 from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED, MAX_PER_PROPERTY, SavedCounterexamples
 from ds101.labs.specification import Lab, Property
-from ds101.labs.stages import ModelCheckStage, SimulationStage, evaluator, judge_in_stages
+from ds101.labs.stages import ModelCheckStage, SimulationStage, judge_in_stages
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultEvent, FaultSchedule
 from ds101.world.watchdog import handler_timeout
@@ -151,7 +151,7 @@ def test_an_unfixed_bug_is_shown_again_without_shrinking(capsys, monkeypatch):
     assert unique(Forgetful) == 3
     assert unique(Forgetful, seed=2) == 0
     first = capsys.readouterr().out
-    monkeypatch.setattr(evaluator, "explain_failure", None)
+    monkeypatch.setattr("ds101.labs.stages.simulation.SimulatedFailure.explain", None)
     assert unique(Forgetful) == 0
     again = capsys.readouterr().out
     assert "saved counterexample from an earlier check" in again
