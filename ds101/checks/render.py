@@ -96,7 +96,7 @@ def headline_text(result: Renderable) -> str:
     """
     if not result.headline or not result.looked or result.verdict is not Verdict.BROKEN:
         return result.headline
-    if result.headline.endswith("."):
+    if result.headline.endswith((".", "?")):
         return f"{result.headline} Found after {result.looked}."
     return f"Found after {result.looked}: {result.headline}"
 
@@ -134,7 +134,8 @@ def rule_html(result: Renderable, symbol: str = "") -> str:
 
 def headline_html(result: Renderable) -> str:
     """Return what happened, as a paragraph."""
-    return f"<p>{with_code(headline_text(result))}</p>" if result.headline else ""
+    lines = with_code(headline_text(result)).splitlines()
+    return f"<p>{'<br>'.join(lines)}</p>" if lines else ""
 
 
 def hint_html(result: Renderable) -> str:

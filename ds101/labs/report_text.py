@@ -6,6 +6,7 @@ The short form has two halves, because the first can be read while the check is 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from textwrap import indent
 
 from ds101.checks import render
 from ds101.checks.render import VERDICT_SYMBOLS
@@ -88,7 +89,7 @@ def _cause(report: ReportContent) -> str:
 
 
 def _indented(lines: list[str]) -> str:
-    return "\n".join(f"  {line}" for line in lines if line)
+    return indent("\n".join(filter(None, lines)), "  ")  # The headline of an exception has several lines.
 
 
 def _options(report: ReportContent, prop: Property) -> str:
