@@ -13,6 +13,7 @@ from ds101.debugger.facts import Profiler, StepProfile
 from ds101.debugger.lead import Lead
 from ds101.debugger.ranking import Spectrum, Suspect
 from ds101.debugger.recording import Recording, Step
+from ds101.debugger.type_labels import Labels
 from ds101.draw.text_format import counted
 from ds101.trace import Trace
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
@@ -31,7 +32,12 @@ EARLIER = "This is an earlier step of your code. Comparing runs found no evidenc
 
 
 def find_leads(
-    recording: Recording, similar: RunSources, others: RunSources, deadline: float, until: float = inf
+    recording: Recording,
+    similar: RunSources,
+    others: RunSources,
+    deadline: float,
+    until: float = inf,
+    labels: Labels | None = None,
 ) -> tuple[Lead, ...]:
     """Return up to three steps to look at first, the most suspicious one first.
 
@@ -41,11 +47,13 @@ def find_leads(
         others: Sources of further runs, which are used only while few runs have passed.
         deadline: The value of `time.process_time` at which to stop comparing runs.
         until: The time of the violation, if the run continues after it. A later step cannot be its cause.
+        labels: The words that the reasons use for a lab's internal messages and timers.
     """
     steps = {step.event.id: step for step in recording.steps if step.lines and step.event.at <= until}
+    profiler = Profiler(compared_names(recording.sources), deadline, labels or {})
     # The deadline is checked only between steps, so a handler that is stuck gets as little time as possible.
     with redirect_stdout(io.StringIO()), handler_timeout(MIN_HANDLER_TIMEOUT):
-        spectrum = _compare(recording, steps, similar, others, deadline)
+        spectrum = _compare(recording, steps, similar, others, profiler)
     leads: dict[object, Lead] = {}
     for step, reason in chain(_causes_of_error(recording), _ranked(steps, spectrum)):
         kind = (step.event.type, frozenset(step.lines))  # A second step that runs the same lines adds little.
@@ -83,10 +91,9 @@ def _causes_of_error(recording: Recording) -> Iterator[tuple[Step, str]]:
 
 
 def _compare(
-    recording: Recording, candidates: Collection[str], similar: RunSources, others: RunSources, deadline: float
+    recording: Recording, candidates: Collection[str], similar: RunSources, others: RunSources, profiler: Profiler
 ) -> Spectrum | None:
     """Count the facts of the candidate steps in other runs. Return None if the failing run cannot be repeated."""
-    profiler = Profiler(compared_names(recording.sources), deadline)
     recorded = {step.event.id for step in recording.steps if step.lines}
     steps: dict[str, StepProfile] = {}
     with suppress(Exception), profiler.observing():

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, suppress
 from time import process_time
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ds101.debugger.conditions import Pairs, conditions_of
 from ds101.debugger.line_tracer import PathTracer
 from ds101.debugger.state_summary import Summary, describe_changes, summarize
-from ds101.debugger.values import members_of
-from ds101.model.node import attributes_of
+from ds101.debugger.student_state import shown_attributes
+from ds101.debugger.type_labels import Labels
+from ds101.model.stable_text import members_of
 from ds101.trace import Event, Trace, base_name
 from ds101.world.step_observer import HandlerCall, observing_steps
 
@@ -57,9 +58,11 @@ class Profiler:
     Args:
         compared: The names that the user's code compares.
         deadline: The value of `time.process_time` after which a run is cut short by an error in its next step.
+        labels: The words for a lab's internal types.
     """
 
-    def __init__(self, compared: Pairs, deadline: float) -> None:
+    def __init__(self, compared: Pairs, deadline: float, labels: Labels) -> None:
+        self._labels = labels
         self._compared = compared
         self._deadline = deadline
         self._tracer = PathTracer()
@@ -79,7 +82,7 @@ class Profiler:
     def steps_of(self, trace: Trace) -> dict[str, StepProfile]:
         """Return the profile of each step of the run that was observed, by the ID of its event."""
         profiles = {}
-        for event, flags, effects in _context_of_steps(trace):
+        for event, flags, effects in _context_of_steps(trace, self._labels):
             if observation := self._observations.get(event.id):
                 outcomes = frozenset((*observation.outcomes, *effects))
                 conditions = frozenset((*observation.conditions, *flags))
@@ -98,7 +101,7 @@ class Profiler:
     def _describe(self, call: HandlerCall) -> None:
         before = self._states.get(call.node.id, {})
         try:
-            after = summarize(attributes_of(call.node))
+            after = summarize(shown_attributes(call.node))
         except Exception:  # The user's classes may define `__getattr__` or `__iter__`.
             after = {}
         self._states[call.node.id] = after
@@ -107,11 +110,16 @@ class Profiler:
         observation = self._observations[call.event] = _Observation([frozenset(self._tracer.lines)], [])
         with suppress(Exception):  # The user's comparison methods may raise anything, which must not crash the node.
             observation.outcomes.extend(describe_changes(before, after))
-            fields = summarize(members_of(call.trigger)) if call.trigger is not None else {}
+            fields = summarize(self._fields_of(call.trigger))
             observation.conditions.extend(conditions_of(fields, base_name(call.sender), before, self._compared))
 
+    def _fields_of(self, trigger: object) -> dict[str, Any]:
+        fields = {} if trigger is None else members_of(trigger)
+        label = self._labels.get(type(trigger).__name__)
+        return label.visible(fields) if label else fields
 
-def _context_of_steps(trace: Trace) -> Iterator[tuple[Event, list[str], set[str]]]:
+
+def _context_of_steps(trace: Trace, labels: Labels) -> Iterator[tuple[Event, list[str], set[str]]]:
     """Yield each event that triggers a handler, with the flags that describe it and the effects that it had."""
     effects: dict[str | None, set[str]] = {}
     positions: dict[str | None, int] = {}
@@ -119,7 +127,8 @@ def _context_of_steps(trace: Trace) -> Iterator[tuple[Event, list[str], set[str]
         if event.kind == "send":
             positions[event.id] = position
         if event.kind in EFFECTS:
-            effects.setdefault(event.cause, set()).add(f"the node {EFFECTS[event.kind]} `{event.type}`")
+            name = labels[event.type].text if event.type in labels else event.type
+            effects.setdefault(event.cause, set()).add(f"the node {EFFECTS[event.kind]} `{name}`")
     crashed_at: dict[str, int] = {}
     newest: dict[tuple[str, str], int] = {}  # For each link, the position of the latest send that has arrived.
     arrived: set[tuple[str, str, str, str]] = set()

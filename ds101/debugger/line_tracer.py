@@ -26,11 +26,12 @@ class Line(NamedTuple):
 
 def is_own_frame(frame: FrameType) -> bool:
     """Return whether a frame belongs to the protocol under test, and not to a library or to a lab's harness."""
-    return _is_own_code(frame.f_code.co_filename, frame.f_globals.get("__name__") or "")
+    return is_own_code(frame.f_code.co_filename, frame.f_globals.get("__name__") or "")
 
 
 @lru_cache(maxsize=4096)
-def _is_own_code(file: str, module: str) -> bool:
+def is_own_code(file: str, module: str) -> bool:
+    """Return whether the code in this file and module belongs to the protocol under test."""
     if module.startswith(LAB_PACKAGE):  # An instructor's own lab is outside the library's folder.
         return False
     return is_user_code(file) or module.startswith("ds101.examples.")

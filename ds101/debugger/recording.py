@@ -14,12 +14,12 @@ from time import process_time
 from types import CodeType
 from typing import Any, NamedTuple, TextIO
 
-from ds101.debugger.line_tracer import LAB_PACKAGE, Line, LineTracer
-from ds101.debugger.values import readable
+from ds101.debugger.line_tracer import Line, LineTracer
+from ds101.debugger.student_state import shown_attributes, shown_storage
 from ds101.errors import Ds101Error, Mistake
 from ds101.event import number_steps
-from ds101.model.node import attributes_of
 from ds101.model.source_location import cell_of
+from ds101.model.stable_text import stable_repr
 from ds101.trace import Event, Trace
 from ds101.world.step_observer import HandlerCall, observing_steps
 
@@ -66,8 +66,8 @@ class Step:
         trigger: The full text of the message or timer, or an empty string for a start or a restart.
         lines: The lines of the user's code that ran, in the order of their first execution.
         functions: The user's functions that ran, in the same order.
-        attributes: The attributes that changed. For a restart, the old values are those before the crash. The state
-            of a lab's harness nodes is not recorded.
+        attributes: The attributes that changed. For a restart, the old values are those before the crash. The
+            attributes and storage keys that belong to a lab are not recorded.
         storage: The storage keys that changed.
         sends: The messages that were sent.
         printed: The output of `print`.
@@ -166,7 +166,7 @@ class _Recorder:
         if process_time() > self._deadline:
             self.is_cut_short = True
             raise TimeoutError(TOO_LONG)
-        trigger = "" if call.trigger is None else readable(call.trigger)  # The handler may modify the message.
+        trigger = "" if call.trigger is None else stable_repr(call.trigger)  # The handler may modify the message.
         tracer = LineTracer(call)
         output = _Output(sys.stdout)  # The model checker turns the forwarded lines into events.
         try:
@@ -174,15 +174,14 @@ class _Recorder:
                 tracer.run()
         finally:
             name = call.node.id
-            is_shown = tracer.lines or self._attributes[name] or not type(call.node).__module__.startswith(LAB_PACKAGE)
             step = Step(
                 number=0,
                 event=Event(call.event, "", 0.0, name, 0),
                 trigger=trigger,
                 lines=tuple(tracer.lines),
                 functions=_outermost(tracer.functions),
-                attributes=_update(self._attributes[name], attributes_of(call.node)) if is_shown else {},
-                storage=_update(self._storage[name], call.node.storage) if is_shown else {},
+                attributes=_update(self._attributes[name], shown_attributes(call.node)),
+                storage=_update(self._storage[name], shown_storage(call.node)),
                 sends=(),
                 printed=output.text,
                 has_notes=tracer.has_notes,
@@ -208,7 +207,7 @@ class _Recorder:
 
 def _update(known: dict[str, str], values: Mapping[str, Any]) -> dict[str, Change]:
     """Bring the text of a node's values up to date, and return the changes."""
-    current = {name: readable(value) for name, value in values.items()}
+    current = {name: stable_repr(value) for name, value in values.items()}
     changes = {name: Change(known.get(name), current.get(name)) for name in {**current, **known}}
     known.clear()
     known.update(current)

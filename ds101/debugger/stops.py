@@ -61,11 +61,7 @@ def stops_of(recording: Recording) -> list[Stop]:
 
 def _changes(step: Step, last: Event) -> list[Event]:
     """Return a step's `change` event, if it has one. Those of the trace are optional, and would show the harness."""
-    body = {
-        name: [truncate(text or "–", MAX_PICTURED) for text in change]
-        for name, change in step.attributes.items()
-        if not name.startswith("_")
-    }
+    body = {name: [truncate(text or "–", MAX_PICTURED) for text in change] for name, change in step.attributes.items()}
     event = step.event
     return [Event(f"{event.id}+", "change", last.at, event.node, last.clock, event.id, body=body)] if body else []
 

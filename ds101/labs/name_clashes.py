@@ -17,14 +17,18 @@ from ds101.model.messages import Message, Timer
 
 def rename_clashing_types(lab: str, parts: Iterable[Any]) -> None:
     """Append an underscore to the name of each of a solution's types that the lab uses but does not export."""
-    package = f"ds101.labs.{lab}"
-    modules = [module for name, module in list(sys.modules.items()) if name.startswith(f"{package}.")]
-    used = {value.__name__ for module in modules for value in vars(module).values() if _is_event_type(value)}
-    hidden = used - set(dir(sys.modules.get(package)))
+    hidden = {kind.__name__ for kind in event_types_of(lab)} - set(dir(sys.modules.get(f"ds101.labs.{lab}")))
     for reference in walk(list(parts)) if hidden else ():
         kind = reference.value
         if _is_event_type(kind) and kind.__name__ in hidden and not kind.__module__.startswith("ds101."):
             kind.__name__ += "_"
+
+
+def event_types_of(lab: str) -> set[type]:
+    """Return the messages and timers that a lab's modules define or import."""
+    package = f"ds101.labs.{lab}."
+    modules = [module for name, module in list(sys.modules.items()) if f"{name}.".startswith(package)]
+    return {value for module in modules for value in vars(module).values() if _is_event_type(value)}
 
 
 def _is_event_type(value: Any) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node
@@ -58,6 +60,7 @@ class Detector(Node):
     HELPERS = 2  # The number of peers that take part in an indirect probe.
 
     _suspected: frozenset[str] = frozenset()
+    __ds101_shown_as__: ClassVar[dict[str, str]] = {"_suspected": "is_suspected"}
 
     def suspect(self, peer: str) -> None:
         """Report that a peer seems to have crashed. If it is already suspected, nothing happens."""

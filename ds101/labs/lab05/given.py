@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 
@@ -39,21 +41,29 @@ class Say(Message):
 
     text: str
 
+    __ds101_shown_as__ = ("say", "text")
+
 
 class Said(Message):
     """The reply to `Say`, with the node's screen as (author, text) pairs in delivery order."""
 
     screen: tuple[tuple[str, str], ...]
 
+    __ds101_shown_as__ = ("reply", "screen")
+
 
 class Look(Message):
     """A client's request for the contents of a node's screen."""
+
+    __ds101_shown_as__ = ("screen query",)
 
 
 class Shown(Message):
     """The reply to `Look`, with the node's screen as (author, text) pairs in delivery order."""
 
     screen: tuple[tuple[str, str], ...]
+
+    __ds101_shown_as__ = ("reply", "screen")
 
 
 class Room(Node):
@@ -62,6 +72,8 @@ class Room(Node):
     It calls `say` once for each post that a client writes at this node. A subclass implements
     `say`, and calls `deliver` to show a post on the screen.
     """
+
+    __ds101_shown_as__: ClassVar[dict[str, str]] = {"_screen": "screen"}
 
     def say(self, text: str) -> None:
         """Handle a new post that a client wrote at this node."""

@@ -72,6 +72,8 @@ class Ping(Message):
     known: int
     ready: int
 
+    __ds101_shown_as__ = ("heartbeat", "ready")
+
 
 class ViewUpdate(Message):
     """The current view, addressed to one incarnation of a server."""
@@ -79,9 +81,13 @@ class ViewUpdate(Message):
     incarnation: int
     view: View
 
+    __ds101_shown_as__ = ("announcement", "view")
+
 
 class Tick(Timer):
     """The timer for the next heartbeat."""
+
+    __ds101_shown_as__ = ("tick",)
 
 
 class Server(Node):

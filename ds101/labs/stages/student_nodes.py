@@ -62,11 +62,15 @@ def with_stub_handlers(part: type[Node], events: Iterable[type[Any]]) -> type[No
 class Measure(Message):
     """A request for the size of a node's state."""
 
+    __ds101_shown_as__ = ("size query",)
+
 
 class Measured(Message):
     """The size in bytes of a node's pickled attributes and storage."""
 
     size: int
+
+    __ds101_shown_as__ = ("state", "size")
 
 
 def measurable(part: type[Node]) -> type[Node]:

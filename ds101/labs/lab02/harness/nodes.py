@@ -44,11 +44,15 @@ class Relay(Node):
 class Inspect(Message):
     """A request for a summary of a node's storage."""
 
+    __ds101_shown_as__ = ("storage query",)
+
 
 class Stored(Message):
     """The checksum of each value in a node's storage, by key."""
 
     checksums: dict[str, int]
+
+    __ds101_shown_as__ = ("storage summary",)
 
 
 def inspectable(server: type[Node]) -> type[Node]:

@@ -18,15 +18,21 @@ class Work(Message):
 
     count: int = 1
 
+    __ds101_shown_as__ = ("local events", "count")
+
 
 class Write(Message):
     """A client's request to send a message to another node."""
 
     to: str
 
+    __ds101_shown_as__ = ("send a message", "to")
+
 
 class Done(Message):
     """The reply to `Work` and `Write`."""
+
+    __ds101_shown_as__ = ("done",)
 
 
 class Letter(Message):
@@ -34,6 +40,8 @@ class Letter(Message):
 
     event: str
     stamp: int | dict[str, int]
+
+    __ds101_shown_as__ = ("Message", "event", "stamp")
 
 
 class EventNode(Node):

@@ -19,15 +19,21 @@ class News(Message):
     event: str
     entries: tuple[tuple[str, str, int, float, str], ...]
 
+    __ds101_shown_as__ = ("Message", "event")
+
 
 class Sort(Message):
     """A client's request to sort the node's log."""
+
+    __ds101_shown_as__ = ("sort the log",)
 
 
 class Sorted(Message):
     """The names of the events, in the order that `total_order` returned."""
 
     events: tuple[str, ...]
+
+    __ds101_shown_as__ = ("sorted log", "events")
 
 
 class LogNode(EventNode):

@@ -67,9 +67,13 @@ class ScriptedAssignment(Message):
     workers: list[str]
     tasks: list[Task]
 
+    __ds101_shown_as__ = ("assign", "workers", "tasks")
+
 
 class ScriptedReply(Message):
     """The reply to `ScriptedAssignment`."""
+
+    __ds101_shown_as__ = ("done",)
 
 
 class ScriptedRetry(Timer):

@@ -36,11 +36,15 @@ class Where(Message):
     page: int
     parts: int
 
+    __ds101_shown_as__ = ("partition query", "page", "parts")
+
 
 class There(Message):
     """The partition of each key."""
 
     numbers: list[int]
+
+    __ds101_shown_as__ = ("partitions", "numbers")
 
 
 class Partitioner(Node):

@@ -13,6 +13,8 @@ class Assign(Message):
     shard: int
     server: str
 
+    __ds101_shown_as__ = ("assign", "shard", "server")
+
 
 class ScriptedController(Member):
     """A controller that assigns shards on command, whether or not the result is balanced."""

@@ -18,19 +18,27 @@ class Perform(Message):
     key: str
     value: str = ""
 
+    __ds101_shown_as__ = ("operation", "op", "key", "value")
+
 
 class Repeat(Message):
     """A command to retry the latest request, as if its reply had been lost. The reply is `Result`."""
 
+    __ds101_shown_as__ = ("retry the last request",)
+
 
 class Redeliver(Message):
     """A command to send some old requests again, as a network with long delays would. The reply is `Result`."""
+
+    __ds101_shown_as__ = ("resend old requests",)
 
 
 class Result(Message):
     """The value that a server returned, or None if there is none."""
 
     value: str | None = None
+
+    __ds101_shown_as__ = ("result", "value")
 
 
 class Retry(Timer):

@@ -15,6 +15,8 @@ class Suspect(Message):
 
     role: str
 
+    __ds101_shown_as__ = ("replace", "role")
+
 
 class ViewService(Node):
     """A view service that promotes only a backup that is ready. It logs every change of view."""

@@ -7,7 +7,6 @@ from ds101.event import RECONSTRUCTED, Event
 from ds101.labs.lab12.analysis.node_model import NodeModel
 from ds101.labs.lab12.analysis.own_messages import own_types
 from ds101.labs.lab12.analysis.rules import Rule
-from ds101.labs.lab12.harness.directed_peers import PEER_ATTRIBUTES
 from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
 from ds101.labs.stages.extra_messages import IGNORED
 from ds101.labs.stages.violations import Violations
@@ -66,7 +65,5 @@ def _attempted_type(event: Event) -> str:
 
 
 def protocol_events(trace: Trace) -> Trace:
-    """Leave out the test peers' attributes, and the messages and timers that direct them."""
-    events = (event for event in trace if not event.type.startswith("Peer"))
-    kept = [event for event in events if event.kind != "change" or event.body.keys() - PEER_ATTRIBUTES]
-    return trace.with_events(kept)
+    """Leave out the messages and timers that direct the test peers."""
+    return trace.with_events(event for event in trace if not event.type.startswith("Peer"))

@@ -13,7 +13,6 @@ from ds101.model.messages import Message, Timer
 from ds101.model.node import on
 
 REQUEST, HEARTBEAT, GRANT, REFUSAL, REPLY = "request", "heartbeat", "grant", "refusal", "reply"
-PEER_ATTRIBUTES = {"peer_term", "known_terms", "waiting_actions", "requested_terms", "heartbeat_term"}
 REPEAT_INTERVAL = 0.8  # In minimum election timeouts. A node that resets its timer for each copy never times out.
 
 

@@ -22,6 +22,8 @@ from ds101.units import Seconds
 class ExpireElectionTimer(Message):
     """A command that makes a node's election timer fire now if it is set, as if heartbeats had been lost."""
 
+    __ds101_shown_as__ = ("expire the election timer",)
+
 
 def with_expiry(part: type[Node]) -> type[Node]:
     """Return a subclass that obeys `ExpireElectionTimer` in a simulation."""

@@ -20,12 +20,16 @@ class SetReachable(Message):
 
     reachable: bool
 
+    __ds101_shown_as__ = ("set link", "reachable")
+
 
 class Campaign(Message):
     """A command to start an election, and to append this many entries after winning it."""
 
     entries: int
     asks_n1: bool
+
+    __ds101_shown_as__ = ("start an election",)
 
 
 class Replicate(Message):
@@ -35,9 +39,13 @@ class Replicate(Message):
     back: int
     count: int
 
+    __ds101_shown_as__ = ("send entries", "node", "back", "count")
+
 
 class Done(Message):
     """The reply to a command."""
+
+    __ds101_shown_as__ = ("done",)
 
 
 class Peer(Replica):

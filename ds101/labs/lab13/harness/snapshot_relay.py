@@ -18,6 +18,8 @@ class SendSnapshot(Message):
 
     term: int
 
+    __ds101_shown_as__ = ("send a snapshot", "term")
+
 
 class SnapshotRelay(Peer):
     """A follower with an empty log, which rejects entries until it receives a snapshot.

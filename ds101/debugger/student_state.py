@@ -1,0 +1,156 @@
+"""The part of a node's state that a student sees: their own names, and the names that the lab's API introduces.
+
+An underscore does not decide whose name it is, because students have private attributes too. The code that assigns the
+name decides. A lab's class can show one of its hidden names under a public one, as in
+`__ds101_shown_as__ = {"_suspected": "is_suspected"}`.
+"""
+
+from __future__ import annotations
+
+import dis
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property, lru_cache
+from types import CodeType, FunctionType
+from typing import Any, NamedTuple
+
+from ds101.debugger.line_tracer import LAB_PACKAGE, is_own_code
+from ds101.model.node import Node, attributes_of
+from ds101.model.stable_text import members_of
+
+SHOWN_AS = "__ds101_shown_as__"
+
+
+class Ownership(NamedTuple):
+    """The owners of the names in one node class.
+
+    Attributes:
+        is_harness: Whether the class does not extend any class of the student's.
+        hidden_attributes: The attributes that only the lab assigns, apart from the public ones of a given base class.
+        hidden_keys: The storage keys that only the lab names.
+        shown_as: The public name of each hidden attribute or key that has one.
+        mentioned: The names that the student's methods use, and the names of the types that they handle.
+    """
+
+    is_harness: bool
+    hidden_attributes: frozenset[str]
+    hidden_keys: frozenset[str]
+    shown_as: Mapping[str, str]
+    mentioned: frozenset[str]
+
+
+def shown_attributes(node: Node) -> dict[str, Any]:
+    """Return the attributes that a student sees. For a harness node, these are those of the student's object in it."""
+    attributes = attributes_of(node)
+    shown = shown_part(type(node), attributes)
+    if not ownership_of(type(node)).is_harness:
+        return shown
+    objects = [value for value in attributes.values() if _is_own_class(type(value))]
+    if len(objects) == 1:
+        return shown | members_of(objects[0])
+    return shown | {f"{type(value).__name__} {number}": value for number, value in enumerate(objects, start=1)}
+
+
+def shown_part(cls: type[Node], attributes: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the entries for the attributes of a node class that a student sees, under the names that they know."""
+    owners = ownership_of(cls)
+    return _without(attributes, attributes if owners.is_harness else owners.hidden_attributes, owners.shown_as)
+
+
+def shown_storage(node: Node) -> dict[str, Any]:
+    """Return the entries of a node's storage that a student sees."""
+    owners = ownership_of(type(node))
+    return _without(node.storage, node.storage if owners.is_harness else owners.hidden_keys, owners.shown_as)
+
+
+def _without(values: Mapping[str, Any], hidden: Iterable[str], shown_as: Mapping[str, str]) -> dict[str, Any]:
+    hidden = frozenset(hidden)
+    renamed = {shown_as[name]: values[name] for name in values if name in hidden and name in shown_as}
+    return {name: values[name] for name in values if name not in hidden} | {
+        name: value for name, value in renamed.items() if name in hidden or name not in values
+    }
+
+
+@lru_cache(maxsize=256)
+def ownership_of(cls: type[Node]) -> Ownership:
+    """Find the owners of the names in a node class.
+
+    Each method is judged by its own module, because the harness's subclasses pose as the student's class.
+    """
+    bases = [base for base in cls.__mro__ if base not in Node.__mro__]
+    methods = {base: list(_methods_of(base)) for base in bases}
+    own = [method for base in bases for method in methods[base] if _is_own_method(method)]
+    # Without any code of the student's to compare with, as in the grader, every name could be theirs.
+    labs = [method for base in bases for method in methods[base] if own and _is_lab_method(method)]
+    extended = {parent for base in bases if any(map(_is_own_method, methods[base])) for parent in base.__mro__}
+    given = _assigned(method for base in bases if base in extended for method in methods[base])
+    public = {name for name in given if not name.startswith("_")}
+    students = _assigned(own)
+    storing = (method for method in labs if "storage" in _mentioned([method]))
+    handled = (event.__name__ for method in own for event in getattr(method, "__ds101_events__", ()))
+    return Ownership(
+        is_harness=all(base.__module__.startswith(LAB_PACKAGE) for base in bases),
+        hidden_attributes=frozenset(_assigned(labs) - public - students),
+        hidden_keys=frozenset(_strings(storing) - _strings(own)),
+        shown_as={name: shown for base in reversed(bases) for name, shown in vars(base).get(SHOWN_AS, {}).items()},
+        mentioned=frozenset((*_mentioned(own), *handled)),
+    )
+
+
+def _methods_of(cls: type) -> Iterator[FunctionType]:
+    for member in vars(cls).values():
+        if isinstance(member, property):
+            functions = [member.fget, member.fset]
+        elif isinstance(member, cached_property):
+            functions = [member.func]
+        else:  # A decorator keeps the original function in `__wrapped__`.
+            functions = [member, getattr(member, "__wrapped__", None)]
+        yield from (function for function in functions if isinstance(function, FunctionType))
+
+
+def _is_own_method(method: FunctionType) -> bool:
+    return is_own_code(method.__code__.co_filename, _module_of(method))
+
+
+def _is_lab_method(method: FunctionType) -> bool:
+    return _module_of(method).startswith(LAB_PACKAGE)
+
+
+def _module_of(method: FunctionType) -> str:
+    return method.__globals__.get("__name__") or ""
+
+
+@lru_cache(maxsize=256)
+def _is_own_class(cls: type) -> bool:
+    return any(_is_own_method(method) for base in cls.__mro__ for method in _methods_of(base))
+
+
+def _assigned(methods: Iterable[FunctionType]) -> set[str]:
+    """Return the attributes that these methods may assign. A string counts, because of `setattr`."""
+    methods = list(methods)
+    return _strings(methods).union(*(_stored_by(code) for method in methods for code in _nested(method.__code__)))
+
+
+def _mentioned(methods: Iterable[FunctionType]) -> set[str]:
+    return {name for method in methods for code in _nested(method.__code__) for name in code.co_names}
+
+
+def _strings(methods: Iterable[FunctionType]) -> set[str]:
+    """Return the string literals of these methods, and the strings in the globals that they use."""
+    values: list[object] = []
+    for method in methods:
+        for code in _nested(method.__code__):
+            values += code.co_consts
+            values += (method.__globals__.get(name) for name in code.co_names)
+    return {value for value in values if isinstance(value, str)}
+
+
+def _nested(code: CodeType) -> Iterator[CodeType]:
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _nested(constant)
+
+
+@lru_cache(maxsize=4096)
+def _stored_by(code: CodeType) -> frozenset[str]:
+    return frozenset(each.argval for each in dis.get_instructions(code) if each.opname == "STORE_ATTR")
