@@ -10,6 +10,7 @@ from paths import ROOT
 
 from autograder.mutants import reference
 from ds101.labs import judge
+from ds101.labs.replay_line import ReplayLine
 from ds101.labs.specification import find_lab
 
 FORMER_STAGES = json.loads((ROOT / "tests/project/compatibility/former_stages.json").read_text(encoding="utf-8"))
@@ -19,8 +20,8 @@ FORMER_STAGES = json.loads((ROOT / "tests/project/compatibility/former_stages.js
 def test_each_property_recognizes_its_former_stages(lab):
     for name, recorded in FORMER_STAGES[lab].items():
         for title in recorded["properties"]:
-            stages = find_lab(lab).property(title).data["stages"]
-            assert any(name in (stage.name, *stage.former_stages) for stage in stages), f"{title}, {name}"
+            line = f"{title} {name}: day {recorded['trial']}"
+            assert str(ReplayLine.parse(find_lab(lab).property(title), line)) == line
 
 
 @pytest.mark.slow

@@ -17,7 +17,6 @@ from ds101.labs.stages.student_nodes import configured, measurable
 from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
 from ds101.trials.trial import Classes, Nodes, Settings
 
-TWO_READERS = {"READERS": 2}
 SERVER_SHRINKING = ShrinkRules(simpler=systems.smaller_numbers)
 # Only their timing keeps the calls to one reader from overlapping, so these trials cannot become interleavings.
 READER_SHRINKING = ShrinkRules(simpler=systems.smaller_numbers, interleavings=False)
@@ -47,36 +46,26 @@ def _client_crashed(view: View) -> bool:
     return not view.is_up("n2")
 
 
-def _growth(server: str, former_name: str) -> SimulationStage:
+def _growth(server: str) -> SimulationStage:
     return SimulationStage(
         f"{server}, 1,000 operations",
         _with_readers(server, relays=True, probes=True),
         systems.thousand_operations,
         display_name="1,000 simulated operations",
-        former_stages={former_name: TWO_READERS},
     )
 
 
-def _with_client(server: str, former_suffix: str, count: int) -> tuple[SimulationStage, SimulationStage, ProcessStage]:
+def _with_client(server: str, count: int) -> tuple[SimulationStage, SimulationStage, ProcessStage]:
     builder = StageBuilder(f"Client and {server}", _with_readers(server), shrinking=READER_SHRINKING)
     small = partial(systems.passengers, count=2, max_deadline=systems.MIN_DEADLINE)
     return (
         builder.simulation(
-            "simulation",
-            TrialGenerator(systems.passengers, count, crash_share=0.2),
-            display_name="simulated faults",
-            former_stages={f"bad days{former_suffix}": TWO_READERS},
+            "simulation", TrialGenerator(systems.passengers, count, crash_share=0.2), display_name="simulated faults"
         ),
         builder.simulation(
-            "long run",
-            FullTrials(systems.long_service),
-            display_name="simulation, hundreds of passengers",
-            former_stages={f"busy days{former_suffix}": {"READERS": 6}},
+            "long run", FullTrials(systems.long_service), display_name="simulation, hundreds of passengers"
         ),
-        builder.processes(
-            FullTrials(lambda random: systems.for_processes(small(random))),
-            former_stages={f"real processes{former_suffix}": TWO_READERS},
-        ),
+        builder.processes(FullTrials(lambda random: systems.for_processes(small(random)))),
     )
 
 
@@ -104,24 +93,22 @@ SERVER_SIMULATION = SimulationStage(
     _server_alone,
     TrialGenerator(systems.server_alone, 150, crash_share=0.3),
     display_name="simulated faults, server only",
-    former_stages={"the server, bad days": {}},
     shrinking=SERVER_SHRINKING,
 )
-SERVER_GROWTH = _growth("Server", "a thousand requests")
+SERVER_GROWTH = _growth("Server")
 SERVER_PROCESS = ProcessStage(
     "Server, process",
     _server_alone,
     FullTrials(lambda random: systems.for_processes(systems.server_alone(random, max_silence=0.2))),
     display_name="real process, server only",
-    former_stages={"the server, a real process": {}},
     shrinking=SERVER_SHRINKING,
 )
 
 CLIENT_MODEL_CHECK = _model_check("every order", "Server")
-*CLIENT_SIMULATIONS, CLIENT_PROCESSES = _with_client("Server", "", 100)
+*CLIENT_SIMULATIONS, CLIENT_PROCESSES = _with_client("Server", 100)
 
 VOLATILE_MODEL_CHECK = _model_check("every order, without storage", "VolatileServer")
-VOLATILE_GROWTH = _growth("VolatileServer", "a thousand rides")
+VOLATILE_GROWTH = _growth("VolatileServer")
 VOLATILE_ALONE = SimulationStage(
     "VolatileServer, simulation",
     _with_readers("VolatileServer", relays=True),
@@ -129,4 +116,4 @@ VOLATILE_ALONE = SimulationStage(
     display_name="simulated faults, server only",
     shrinking=READER_SHRINKING,
 )
-*VOLATILE_SIMULATIONS, VOLATILE_PROCESSES = _with_client("VolatileServer", ", without storage", 170)
+*VOLATILE_SIMULATIONS, VOLATILE_PROCESSES = _with_client("VolatileServer", 170)

@@ -73,32 +73,29 @@ def _explored(key: str, nodes: Callable[[Parts], type[Node]]) -> ModelCheckStage
 
 
 def _generated(
-    part: str, build: Build, system: Callable[[Random, int], System], count: int, former: tuple[str, str]
+    part: str, build: Build, system: Callable[[Random, int], System], count: int
 ) -> tuple[SimulationStage, ProcessStage]:
-    """Return a part's stages in the simulation and on real processes. `former` has their keys in earlier releases."""
+    """Return a part's stages in the simulation and on real processes."""
     simulated = TrialGenerator(lambda random: system(random, 0), count)
     real = FullTrials(lambda random: for_processes(random, system(random, 3)))
     builder = StageBuilder(part, configured(build), shrinking=SHRINKING)
-    return (
-        builder.simulation("simulation", simulated, former_stages={former[0]: {}}),
-        builder.processes(real, former_stages={former[1]: {}}),
-    )
+    return builder.simulation("simulation", simulated), builder.processes(real)
 
 
 LAMPORT_STAGES = (
     _explored("letters in every order", lambda parts: _lamport(parts, {})),
-    *_generated("LamportClock", _lamport, clocks, 60, ("days of letters", "three processes")),
+    *_generated("LamportClock", _lamport, clocks, 60),
 )
 VECTOR_STAGES = (
     _explored(
         "letters in every order, with vectors",
         lambda parts: with_settings(VectorNode, CLOCK=reject_aliasing_in_sandbox(parts["VectorClock"])),
     ),
-    *_generated("VectorClock", _vector, clocks, 70, ("days of letters, with vectors", "three processes, with vectors")),
+    *_generated("VectorClock", _vector, clocks, 70),
 )
 RELATION_STAGES = (
     _explored("letters in every order, compared", lambda parts: _comparison(parts, {})),
-    *_generated("relation", _comparison, comparisons, 30, ("days of letters, compared", "three processes, compared")),
+    *_generated("relation", _comparison, comparisons, 30),
 )
 ORDER_STAGES = (
     ModelCheckStage(
@@ -110,9 +107,9 @@ ORDER_STAGES = (
         REORDERING,
         display_name="model checking",
     ),
-    *_generated("total_order", _log, logs, 60, ("days of diaries", "three diaries")),
+    *_generated("total_order", _log, logs, 60),
 )
-_SIMULATED_CHAT, _REAL_CHAT = _generated("CausalBroadcast", _chat, chats, 120, ("days of posts", "three screens"))
+_SIMULATED_CHAT, _REAL_CHAT = _generated("CausalBroadcast", _chat, chats, 120)
 BROADCAST_TRIAL_STAGES = (
     _SIMULATED_CHAT,
     StressStage(

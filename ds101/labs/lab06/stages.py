@@ -13,10 +13,8 @@ from ds101.model.node import Node
 from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
 from ds101.trials.trial import Classes, Settings
 
-SHORT = {"LEASE": 0.2, "DRIFT": 1.1, "RENEWAL": 0.05}  # Earlier replay lines use these two sets of settings.
-LONG = {"LEASE": 1.0, "DRIFT": 1.6, "RENEWAL": 0.2}
+SHORT = {"LEASE": 0.2, "DRIFT": 1.1, "RENEWAL": 0.05}
 SHRINKING = ShrinkRules(simpler=systems.smaller_tokens)
-FORMER_CONTENDERS = {"SILENT": ("n2",), "MIN_RELEASED": 0}
 
 
 def _student(part: type[Node], settings: Settings) -> type[Node]:
@@ -56,7 +54,6 @@ STORE_STAGES = (
         configured(lambda parts, settings: {STORE: _student(parts["Store"], settings)}),
         TrialGenerator(systems.stores, 200),
         display_name="simulated faults, store",
-        former_stages={"a store": SHORT},
         shrinking=SHRINKING,
     ),
 )
@@ -65,18 +62,12 @@ LOCK_SIMULATION = SimulationStage(
     configured(_lock_service),
     TrialGenerator(systems.lock_services, 190, crash_share=0.3),
     display_name="simulated faults, lock service",
-    former_stages={
-        "a lock service": {**SHORT, **FORMER_CONTENDERS, "HOLDERS": 4},
-        "a lock service, long leases": {**LONG, **FORMER_CONTENDERS, "HOLDERS": 2},
-        "a late renewal": {**LONG, "HOLDERS": 1, "FIRST_REQUEST": (2, 2), "GAP_CHANCE": 1, "MAX_HOLD": 1000},
-    },
 )
 HOLDER_SIMULATION = SimulationStage(
     "Holder, simulation",
     configured(_holder),
     TrialGenerator(systems.holders, 100, crash_share=0.25),
     display_name="simulated faults, lease holder",
-    former_stages={"a holder": SHORT, "a holder, long leases": LONG},
     shrinking=SHRINKING,
 )
 LATE_REFUSALS = SimulationStage(
@@ -92,7 +83,6 @@ SYSTEM_STAGES = (
         configured(_whole_system),
         TrialGenerator(systems.whole_systems, 36, crash_share=0.25),
         display_name="simulated faults, whole system",
-        former_stages={"bad days": {**SHORT, "HOLDERS": 3}, "bad days, long leases": {**LONG, "HOLDERS": 3}},
     ),
     ProcessStage(
         "whole system, processes",
@@ -100,6 +90,5 @@ SYSTEM_STAGES = (
         FullTrials(systems.on_processes),
         slack=systems.PROCESS_TIMING["LEASE"] / 10,
         display_name="real processes, whole system",
-        former_stages={"five processes": {**systems.PROCESS_TIMING, "HOLDERS": 3}},
     ),
 )

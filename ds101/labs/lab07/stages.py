@@ -16,8 +16,7 @@ from ds101.labs.lab07.harness.nodes import (
 )
 from ds101.labs.lab07.harness.partitioner import Partitioner
 from ds101.labs.lab07.scenarios import systems
-from ds101.labs.lab07.scenarios.jobs import INVERTED_INDEX, JOBS, WORD_COUNT
-from ds101.labs.lab07.scenarios.systems import FOUR_HEALTHY_WORKERS, HEALTHY, STUCK
+from ds101.labs.lab07.scenarios.jobs import JOBS
 from ds101.labs.specification import Parts
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -58,20 +57,6 @@ def _without_and_with_faults(random: Random, size: int) -> Iterator[Trial]:
     yield from FullTrials(systems.on_processes)(random, size)
 
 
-def _former_stages(name: str, index_timeout: float) -> dict[str, Settings]:
-    return {
-        f"{name}, words": {**WORD_COUNT, "workers": 4, "timeout": 0.03, "round_robin": True},
-        f"{name}, an index": {**INVERTED_INDEX, "workers": 1, "timeout": index_timeout, "round_robin": True},
-    }
-
-
-def _former_processes(name: str) -> dict[str, Settings]:
-    return {f"{name}, real processes": {**FOUR_HEALTHY_WORKERS, "timeout": 0.5, "round_robin": True}}
-
-
-_FORMER_SPEEDUP = {"a coordinator, words": {**FOUR_HEALTHY_WORKERS, "timeout": 5.0}}
-_FORMER_STRAGGLERS = {**INVERTED_INDEX, "timeout": 0.03, "task_times": (STUCK, HEALTHY, STUCK), "sequential": True}
-
 _worker_alone = StageBuilder("Worker", configured(_workers), slack=SLACK)
 _coordinator_alone = StageBuilder("Coordinator", configured(_coordinator), slack=SLACK)
 _whole_system = StageBuilder("MapReduce", configured(_both), slack=SLACK)
@@ -94,44 +79,26 @@ WORKER_DETERMINISM = ModelCheckStage(
     display_name="model checking, worker determinism",
 )
 WORKER_STAGES = (
-    _worker_alone.simulation(
-        "simulation",
-        TrialGenerator(systems.workers_alone, 220),
-        display_name="simulated faults",
-        former_stages=_former_stages("workers", 0.1),
-    ),
+    _worker_alone.simulation("simulation", TrialGenerator(systems.workers_alone, 220), display_name="simulated faults"),
     _worker_alone.simulation(
         "large input",
         TrialGenerator(partial(systems.workers_alone, large=True), 8),
         display_name="simulation, large input",
     ),
-    _worker_alone.processes(FullTrials(systems.on_processes), former_stages=_former_processes("workers")),
+    _worker_alone.processes(FullTrials(systems.on_processes)),
 )
 SPEEDUP = _coordinator_alone.simulation(
-    "no faults",
-    TrialGenerator(systems.speedup, 12),
-    display_name="simulation, four healthy workers",
-    former_stages=_FORMER_SPEEDUP,
+    "no faults", TrialGenerator(systems.speedup, 12), display_name="simulation, four healthy workers"
 )
-REAL_COORDINATOR = _coordinator_alone.processes(
-    _without_and_with_faults, former_stages=_former_processes("a coordinator")
-)
+REAL_COORDINATOR = _coordinator_alone.processes(_without_and_with_faults)
 COORDINATOR_STAGES = (
     SPEEDUP,
     _coordinator_alone.simulation(
-        "simulation",
-        TrialGenerator(systems.coordinator_alone, 400),
-        display_name="simulated faults",
-        former_stages={"a coordinator, an index": _FORMER_STRAGGLERS},
+        "simulation", TrialGenerator(systems.coordinator_alone, 400), display_name="simulated faults"
     ),
     REAL_COORDINATOR,
 )
 END_TO_END_STAGES = (
-    _whole_system.simulation(
-        "simulation",
-        TrialGenerator(systems.whole_system, 90),
-        display_name="simulated faults",
-        former_stages=_former_stages("together", 0.03),
-    ),
-    _whole_system.processes(FullTrials(systems.on_processes), former_stages=_former_processes("together")),
+    _whole_system.simulation("simulation", TrialGenerator(systems.whole_system, 90), display_name="simulated faults"),
+    _whole_system.processes(FullTrials(systems.on_processes)),
 )

@@ -11,16 +11,12 @@ from ds101.labs.lab08.harness.nodes import ScriptedController
 from ds101.labs.lab08.scenarios import systems
 from ds101.labs.lab08.scenarios.final_retries import WithFinalRetries
 from ds101.labs.lab08.scenarios.outage_reads import WithOutageReads
-from ds101.labs.lab08.scenarios.systems import settings_for
 from ds101.labs.specification import Parts
 from ds101.labs.stages.builder import StageBuilder
 from ds101.labs.stages.student_nodes import configured, with_settings
 from ds101.trials import FullTrials, ShrinkRules, System, TrialGenerator
 from ds101.trials.system import node_names
 from ds101.trials.trial import Classes, Settings
-
-# These are the fixed settings of the stages in earlier releases.
-FAST, SLOW, REAL = settings_for(4, 6, 0.03, 100), settings_for(4, 4, 0.15, 250), settings_for(4, 6, 0.05, 100)
 
 
 def _builder(part: str) -> StageBuilder:
@@ -48,15 +44,9 @@ def _interruptions(count: int, *, transactions: bool) -> TrialGenerator:
     return WithOutageReads(system, count, crash_share=0.0, outage_share=0.85)
 
 
-FORMER_CONTROLLER_STAGES = {"servers come and go, 6 shards": FAST, "servers come and go, 4 shards": SLOW}
-FORMER_MIGRATION_STAGES = {"shards that move": FAST, "a server that is away": SLOW, "crashes inside moves": SLOW}
-FORMER_BANK_STAGES = {"transfers": FAST, "transfers without the first server": SLOW, "crashes inside transfers": SLOW}
-
 CONTROLLER_STAGES = (
     _builder("Controller").simulation(
-        "joins and leaves",
-        TrialGenerator(systems.membership_changes, 120, crash_share=0.4),
-        former_stages=FORMER_CONTROLLER_STAGES,
+        "joins and leaves", TrialGenerator(systems.membership_changes, 120, crash_share=0.4)
     ),
 )
 
@@ -64,14 +54,10 @@ _server = _builder("ShardServer")
 MIGRATION_STAGES = (
     _server.simulation("unreliable links", _updates(systems.unreliable_links, 45)),
     _server.simulation("crash points", _updates(systems.crash_points, 70, crash_share=0.8)),
-    _server.simulation(
-        "mixed faults", _updates(systems.mixed_faults, 50, crash_share=0.15), former_stages=FORMER_MIGRATION_STAGES
-    ),
+    _server.simulation("mixed faults", _updates(systems.mixed_faults, 50, crash_share=0.15)),
     _server.simulation("long outages", _updates(systems.long_outages, 10)),
     _server.simulation("interrupted exchanges", _interruptions(8, transactions=False)),
-    _server.processes(
-        FullTrials(partial(systems.for_processes, transactions=False)), former_stages={"five processes": REAL}
-    ),
+    _server.processes(FullTrials(partial(systems.for_processes, transactions=False))),
 )
 
 _bank = _builder("Bank")
@@ -80,15 +66,11 @@ TRANSACTION_STAGES = (
     _bank.simulation("lost decisions", _transfers(systems.lost_decisions, 12)),
     _bank.simulation("crash points", _transfers(systems.crash_points, 75, crash_share=0.8)),
     _bank.simulation("long outages", _transfers(systems.long_outages, 13)),
-    _bank.simulation(
-        "mixed faults", _transfers(systems.mixed_faults, 40, crash_share=0.15), former_stages=FORMER_BANK_STAGES
-    ),
+    _bank.simulation("mixed faults", _transfers(systems.mixed_faults, 40, crash_share=0.15)),
     replace(
         _bank.simulation("a retired server", _transfers(systems.retirement, 8)),
         shrinking=ShrinkRules(is_legal=systems.keeps_handover),
     ),
     _bank.simulation("interrupted exchanges", _interruptions(18, transactions=True)),
-    _bank.processes(
-        FullTrials(partial(systems.for_processes, transactions=True)), former_stages={"five processes, transfers": REAL}
-    ),
+    _bank.processes(FullTrials(partial(systems.for_processes, transactions=True))),
 )

@@ -47,25 +47,13 @@ CONSISTENT_STAGES = (
     _consistent.simulation("contention", TrialGenerator(systems.contended_register, 16)),
     _consistent.simulation("stale replicas", TrialGenerator(systems.sequential_register, 40)),
     _consistent.simulation("crashes", TrialGenerator(systems.small_registers, 80, crash_share=0.75)),
-    _consistent.simulation(
-        "faults", TrialGenerator(systems.registers, 60, crash_share=0.2), former_stages={"bad days": {}}
-    ),
-    _consistent.processes(
-        FullTrials(lambda random: systems.for_processes(systems.registers(random, 5))),
-        former_stages={"five processes": {}},
-    ),
+    _consistent.simulation("faults", TrialGenerator(systems.registers, 60, crash_share=0.2)),
+    _consistent.processes(FullTrials(lambda random: systems.for_processes(systems.registers(random, 5)))),
 )
 
 _available = _builder(AVAILABLE)
 AVAILABLE_STAGES = (
-    _available.simulation(
-        "faults",
-        TrialGenerator(systems.shopping_lists, 85, crash_share=0.3),
-        former_stages={"bad days for shoppers": {}},
-    ),
+    _available.simulation("faults", TrialGenerator(systems.shopping_lists, 85, crash_share=0.3)),
     _available.simulation("long outages", systems.long_outage_trials),
-    _available.processes(
-        FullTrials(lambda random: systems.for_processes(systems.shopping_lists(random, 5))),
-        former_stages={"five processes for shoppers": {}},
-    ),
+    _available.processes(FullTrials(lambda random: systems.for_processes(systems.shopping_lists(random, 5)))),
 )

@@ -8,7 +8,6 @@ from random import Random
 
 from ds101.labs.lab11.scenarios import limits
 from ds101.labs.lab11.scenarios.systems import (
-    LONG_PERIOD,
     SHORT_PERIOD,
     baskets,
     counters,
@@ -36,19 +35,8 @@ def _stages(
     """Return a part's stages with `count` simulated trials and with this number of real processes."""
     builder = _builder(part)
     return (
-        builder.simulation(
-            "simulation",
-            TrialGenerator(system, count),
-            display_name="simulated faults",
-            former_stages={
-                f"{part}, bad days": {"PERIOD": SHORT_PERIOD},
-                f"{part}, slow rounds": {"PERIOD": LONG_PERIOD},
-            },
-        ),
-        builder.processes(
-            FullTrials(lambda random: for_processes(system(random, n=processes))),
-            former_stages={f"{part}, real processes": {"PERIOD": SHORT_PERIOD}},
-        ),
+        builder.simulation("simulation", TrialGenerator(system, count), display_name="simulated faults"),
+        builder.processes(FullTrials(lambda random: for_processes(system(random, n=processes)))),
     )
 
 

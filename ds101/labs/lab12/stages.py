@@ -6,7 +6,7 @@ from functools import partial
 
 from ds101.explorer import View
 from ds101.labs.lab12.given import HeartbeatReply, RequestVote
-from ds101.labs.lab12.harness.nodes import FAST, SLOW, among_peers, whole_cluster
+from ds101.labs.lab12.harness.nodes import among_peers, whole_cluster
 from ds101.labs.lab12.scenarios.systems import (
     contested_elections,
     one_node,
@@ -27,13 +27,12 @@ SLACK = 1.5 * WINDOWS_TICK
 SHRINKING = ShrinkRules(min_nodes=3, simpler=smaller_actions)
 
 
-def _alone(part: str, count: int, former_casts: dict[str, str]) -> SimulationStage:
+def _alone(part: str, count: int) -> SimulationStage:
     return SimulationStage(
         f"{part} among peers",
         configured(among_peers),
         TrialGenerator(partial(one_node, part), count, crash_share=0.2),
         display_name="simulation, one node among test peers",
-        former_stages={name: {"cast": cast} for name, cast in former_casts.items()},
         shrinking=SHRINKING,
     )
 
@@ -55,7 +54,7 @@ VOTER_STAGES = (
         options={"timers": 3, "crashes": 1},
         display_name="model checking, voter with competing candidates",
     ),
-    _alone("Voter", 80, {"rivals, one after the other": "rivals", "rivals with equal logs": "equal logs"}),
+    _alone("Voter", 80),
 )
 CANDIDATE_STAGES = (
     ModelCheckStage(
@@ -64,10 +63,10 @@ CANDIDATE_STAGES = (
         options={"timers": 2, "crashes": 1},
         display_name="model checking, one candidate",
     ),
-    _alone("Candidate", 45, {"a candidate of three": "three", "a candidate of five": "five"}),
+    _alone("Candidate", 45),
 )
 
-ONE_NODE = _alone("Raft", 120, {"a follower": "follower", "a leader": "leader"})
+ONE_NODE = _alone("Raft", 120)
 # Random trials rarely crash a node between two storage writes and then let a rival request its vote in the old term.
 RAFT_AS_VOTER = ModelCheckStage(
     "Raft among rivals",
@@ -87,7 +86,6 @@ CONTESTED = SimulationStage(
     configured(whole_cluster),
     TrialGenerator(contested_elections, 12),
     display_name="simulation, slow links",
-    former_stages={"slow links": FAST},
     shrinking=SHRINKING,
 )
 RECOVERY = SimulationStage(
@@ -95,7 +93,6 @@ RECOVERY = SimulationStage(
     configured(whole_cluster),
     TrialGenerator(recovery, 14),
     display_name="simulated faults",
-    former_stages={"bad days": FAST, "bad days, long time-outs": SLOW},
     shrinking=SHRINKING,
 )
 REAL = ProcessStage(
@@ -104,7 +101,6 @@ REAL = ProcessStage(
     FullTrials(real_processes),
     slack=SLACK,
     display_name="real processes",
-    former_stages={"five processes": FAST},
     shrinking=SHRINKING,
 )
 EXPLORED = tuple(

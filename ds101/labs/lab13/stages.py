@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ds101.labs.lab13.harness.nodes import FAST, SLOW, nodes_of
+from ds101.labs.lab13.harness.nodes import nodes_of
 from ds101.labs.lab13.scenarios.divergent_logs import (
     keeps_donor_isolated,
     reelection_trials,
@@ -36,34 +36,15 @@ def _builder(part: str) -> StageBuilder:
     return StageBuilder(part, nodes_of(part), shrinking=SHRINKING, slack=SLACK, display_format="simulation, {}")
 
 
-_FORMER_FOLLOWER = {"messages of some terms": FAST.settings(roles=("passive",), scripted=True)}
-_FORMER_LEADERS = {
-    "a leader of three": FAST.settings(roles=("student", "behind", "conflicting")),
-    "a leader of four, of whom two are silent": FAST.settings(roles=("student", "behind", "silent", "silent")),
-    "a leader of five": FAST.settings(roles=("student", "behind", "conflicting", "late", "silent")),
-}
-_FORMER_STORES = {"bad days": FAST.settings(6), "bad days, long time-outs": SLOW.settings(6)}
-_FORMER_COMPACT_FOLLOWER = {"a follower with a short log": FAST.settings(6, roles=("passive",), scripted=True)}
-_FORMER_COMPACT_STORES = {
-    "bad days, short logs": FAST.settings(6),
-    "bad days, tiny logs": FAST.settings(1),
-    "crashes inside snapshots": FAST.settings(6, roles=("student", "student", "passive")),
-}
-_FORMER_PROCESSES = FAST.settings(6, real=True)
-
 _follower = _builder("Follower")
-FOLLOWER = _follower.simulation(
-    "single follower", TrialGenerator(follower, 200, FOLLOWER_CRASH_SHARE), former_stages=_FORMER_FOLLOWER
-)
+FOLLOWER = _follower.simulation("single follower", TrialGenerator(follower, 200, FOLLOWER_CRASH_SHARE))
 VOTER = _follower.simulation("follower without a leader", TrialGenerator(leaderless_voter, 40, FOLLOWER_CRASH_SHARE))
 
 _leader = _builder("Leader")
 LEADER_TAKEOVER = _leader.simulation(
     "follower that becomes leader", TrialGenerator(partial(takeover, replies=False), 40, CRASH_SHARE)
 )
-LEADER = _leader.simulation(
-    "leader among test peers", TrialGenerator(leader, 40, CRASH_SHARE), former_stages=_FORMER_LEADERS
-)
+LEADER = _leader.simulation("leader among test peers", TrialGenerator(leader, 40, CRASH_SHARE))
 REELECTED_LEADER = _leader.simulation("leader that is elected again", reelection_trials)
 
 _store = _builder("Store")
@@ -72,10 +53,8 @@ STORE_LEADER = _store.simulation(
     "leader among test peers", TrialGenerator(partial(leader, checks_deadline=False), 16, CRASH_SHARE)
 )
 STORE_CLUSTERS = (
-    _store.simulation("cluster", TrialGenerator(cluster, 50, CRASH_SHARE), former_stages=_FORMER_STORES),
-    _store.processes(
-        FullTrials(partial(cluster, compacts=False, real=True)), former_stages={"five processes": _FORMER_PROCESSES}
-    ),
+    _store.simulation("cluster", TrialGenerator(cluster, 50, CRASH_SHARE)),
+    _store.processes(FullTrials(partial(cluster, compacts=False, real=True))),
 )
 
 _compact = _builder("CompactStore")
@@ -86,27 +65,14 @@ LOST_SNAPSHOTS = _compact.simulation("lost snapshots", lost_snapshot_trials)
 INTERRUPTED_SNAPSHOTS = _compact.simulation("interrupted snapshots", interrupted_snapshot_trials)
 COMPACT_STAGES = (
     _compact.simulation(
-        "follower that becomes leader",
-        TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE),
-        former_stages=_FORMER_COMPACT_FOLLOWER,
+        "follower that becomes leader", TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE)
     ),
-    _compact.simulation(
-        "cluster",
-        TrialGenerator(partial(cluster, compacts=True), 60, SNAPSHOT_CRASH_SHARE),
-        former_stages=_FORMER_COMPACT_STORES,
-    ),
+    _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 60, SNAPSHOT_CRASH_SHARE)),
     _compact.simulation("busy cluster", TrialGenerator(busy_cluster, 12, SNAPSHOT_CRASH_SHARE)),
     DIVERGENT_FOLLOWER,
     LOST_SNAPSHOTS,
-    _compact.processes(
-        FullTrials(partial(cluster, compacts=True, real=True)),
-        former_stages={"five processes, short logs": _FORMER_PROCESSES},
-    ),
+    _compact.processes(FullTrials(partial(cluster, compacts=True, real=True))),
 )
 GROWTH = SimulationStage(
-    "CompactStore, growth",
-    nodes_of("CompactStore"),
-    growth_trials,
-    display_name="2,000 simulated requests",
-    former_stages={"two thousand requests": FAST.settings(20, roles=("student", "passive", "passive"), measured=True)},
+    "CompactStore, growth", nodes_of("CompactStore"), growth_trials, display_name="2,000 simulated requests"
 )
