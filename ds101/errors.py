@@ -65,9 +65,17 @@ class Ds101Error(Exception):
 
 
 class Mistake(Ds101Error, TypeError):
-    """A node, message or scenario uses ds101 incorrectly. This is reported as early as possible."""
+    """A node, message or scenario uses ds101 incorrectly. This is reported as early as possible.
+
+    Attributes:
+        subject: The name of the message or timer type that has no handler, if that is the mistake.
+    """
 
     crash_kind = CrashKind.MISTAKE
+
+    def __init__(self, *args: object, subject: str = "") -> None:
+        super().__init__(*args)
+        self.subject = subject
 
 
 class Unreachable(Ds101Error, ConnectionError):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pickle
 import sys
+from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
 from types import FunctionType
@@ -20,6 +21,8 @@ from ds101.model.messages import TypeRegistry, fields_of
 from ds101.model.module_names import is_local
 from ds101.model.node import Node, handler_for, on
 from ds101.model.type_discovery import discover_types
+from ds101.world.blocking import intercepting
+from ds101.world.effects import Blocked
 
 MAX_MESSAGE_LENGTH = 2_000  # characters
 
@@ -41,6 +44,15 @@ class Solution:
             elif is_sentinel(use.value):
                 names.learn_sentinel(use.value)
         self._reached = reached
+        self._interception = ExitStack()  # It is never closed, because this process runs only this solution.
+        if self.nodes:
+            self._interception.enter_context(intercepting(reached, self._report_blocking_call))
+
+    def _report_blocking_call(self, node: Node, call: Blocked) -> None:
+        """Record a skipped call as an effect. Only the judge, which reuses the results of handlers, can add them up."""
+        file, line, function = call.location or ("", 0, "")
+        context: Any = node._context
+        context.effects.append(Blocked(call.function, call.seconds, (self.sources.get(file, file), line, function)))
 
     @cached_property
     def constants(self) -> Constants:

@@ -15,6 +15,7 @@ get stubs that send each event to a sandbox and apply the effects that come back
 - remote_functions.py   running the course's helper functions in the sandbox that holds the student's code
 - sandboxed_call.py     the stubs for functions and for classes that are not nodes
 - solution.py           reading an exported solution and creating stubs for its parts
+- findings.py           asking a sandbox for the beginners' mistakes in a solution
 - time_limit.py         a time limit for a block of code
 - confirmation.py       repeating each counterexample in a fresh sandbox before it costs points
 - scoring.py            grading one question

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pickle
+import time
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, TypeVar
@@ -10,14 +11,28 @@ from typing import Any, TypeVar
 import msgspec
 from cloudpickle import DEFAULT_PROTOCOL
 
-from autograder.judge.untrusted_text import MAX_SHOWN, printable
+from autograder.judge.untrusted_text import MAX_SHOWN, printable, trusted_location
 from autograder.judge.values import opaque
 from ds101.errors import Mistake
+from ds101.explorer.recording_context import RecordingContext
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, decode_body
 from ds101.model.node import Node
-from ds101.world.effects import Effect, Logged, OutgoingMessage, Saved, TimerKey, TimerRequest, is_client, outgoing
+from ds101.simulation.simulated_node import SimulatedNode
+from ds101.world.blocking import count_call
+from ds101.world.effects import (
+    Blocked,
+    Effect,
+    Logged,
+    OutgoingMessage,
+    Saved,
+    TimerKey,
+    TimerRequest,
+    is_client,
+    outgoing,
+)
 from ds101.world.handler_run import NodeContext
+from ds101.world.watchdog import HANDLER_TIMEOUT
 
 MAX_STEP_BYTES = 4 << 20  # the data that one step sends, stores or logs, and also the size of one state
 MAX_TOTAL_BYTES = 512 << 20  # the data that this process keeps for one simulation, or for the searches between two
@@ -57,6 +72,16 @@ def apply_effects(node: Node, types: tuple[type[Any], ...], effects: list[Effect
                 node.set_timer(timer, after=low if low == high else (low or 0.0, high))
             case Logged(text):
                 node.log(printable(text))
+            case Blocked(function, seconds, location):
+                _block(node, Blocked(printable(function), max(0.0, seconds), trusted_location(location)))
+
+
+def _block(node: Node, call: Blocked) -> None:
+    """Count a blocking call that the sandbox has skipped. On a real process, wait for it, as a notebook's node does."""
+    if isinstance(node._context, SimulatedNode | RecordingContext):
+        count_call(call)
+    elif call.seconds < HANDLER_TIMEOUT:  # A longer call has already ended its handler.
+        time.sleep(call.seconds)
 
 
 def effect_size(effect: Effect) -> int:
@@ -67,6 +92,8 @@ def effect_size(effect: Effect) -> int:
         return len(effect.key.type) + len(effect.key.body)
     if isinstance(effect, Saved):
         return len(effect.key) + len(effect.data or b"") + min(len(effect.shown), MAX_SHOWN)
+    if isinstance(effect, Blocked):
+        return 0  # Only the latest one is kept.
     return min(len(effect.text), MAX_SHOWN)
 
 

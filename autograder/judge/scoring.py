@@ -21,6 +21,7 @@ from autograder.judge.confirmation import hold_unless_confirmed
 from autograder.judge.connection import LOADING_TIMEOUT, student_time
 from autograder.judge.errors import HandlerStuck, RemoteError, SandboxLost
 from autograder.judge.evasion_check import evasion
+from autograder.judge.findings import attach_findings
 from autograder.judge.handler_cache import memory
 from autograder.judge.remote_functions import DEFAULT_SANDBOX, SandboxRunner
 from autograder.judge.sandbox_pool import SandboxPool, Start
@@ -96,6 +97,7 @@ def judge_in_pool(
             if missing:
                 return needs_manual_review(question, f"The check did not receive {', '.join(missing)}. {NOT_REACHED}")
             borrowed = _borrowed_code(pool, question)
+            attach_findings(question.lab, parts, pool.endpoints(question.grade_id), solution)
             report = judge(question.lab, *parts.values(), only=question.only, seed=question.seed, size=question.size)
             grade = _check_packages(evasion.hold_if_evasive(grade_from_report(question, report)), report)
         if borrowed and (grade.points != 0 or borrowed != NOT_INSPECTED):

@@ -44,6 +44,7 @@ lab01: 0 of 1 points
 - source_cells.py       reading and parsing that file
 - statement_timeout.py  the time limit for each of its statements
 - own_labs.py           the folders of an instructor's own labs
+- mistakes/             recognizing beginners' mistakes, such as a missing `@on`
 - stages/               checking nodes by model checking, in simulation and on real processes
 - labNN/                one package per lab, with its specification and the code that students are given
 """

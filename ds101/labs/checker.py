@@ -13,6 +13,7 @@ from ds101.labs.any_design import accepting_any_design
 from ds101.labs.borrowed_code import notice_for
 from ds101.labs.cases import judge_by_cases
 from ds101.labs.isolated_call import runner_of
+from ds101.labs.mistakes.diagnosis import Diagnosis, is_diagnosed
 from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.report import Report
 from ds101.labs.saved_counterexamples import SavedCounterexamples
@@ -64,6 +65,7 @@ class Checker:
         self._evaluator = lab.judging(parts, asked, effort)
         self._retrying = self._evaluator if isinstance(self._evaluator, RetryingEvaluator) else None
         self._borrowed = notice_for(parts.values(), lab.name)
+        self._diagnosis = Diagnosis(lab, parts)
         self._findings: dict[str, CheckResult] = {}
         self._first, self._from_saved = "", False
 
@@ -76,7 +78,8 @@ class Checker:
         if not needs_processes_first:
             self._preload()
         with ExitStack() as stack:
-            if self._parallel and isinstance(self._evaluator, ParallelEvaluator):
+            may_block = stack.enter_context(self._diagnosis.without_waiting())  # A worker would really wait.
+            if self._parallel and not may_block and isinstance(self._evaluator, ParallelEvaluator):
                 stack.enter_context(self._evaluator.using_workers())
             yield from self._search()
         yield self.report(), None
@@ -105,7 +108,7 @@ class Checker:
             if prop.title in self._findings:
                 continue
             yield self.report("trying saved counterexamples"), prop
-            with accepting_any_design():
+            with accepting_any_design(), self._diagnosis.without_waiting():
                 result = self._retrying.retry(prop, entry.original, entry.shown if entry.explained else "")
             if result is None:
                 continue
@@ -125,7 +128,7 @@ class Checker:
             if prop.title in self._findings:
                 continue
             try:
-                while (progress := _advance(steps)) != DEFER:
+                while (progress := self._advance(steps)) != DEFER:
                     yield self.report(progress), prop
             except StopIteration as stop:
                 self._record(prop, stop.value)
@@ -151,7 +154,7 @@ class Checker:
             return prop
         try:
             while True:
-                if (progress := _advance(steps)) != DEFER:
+                if (progress := self._advance(steps)) != DEFER:
                     yield self.report(progress), earliest
         except StopIteration as stop:
             self._record(earliest, stop.value)
@@ -164,7 +167,12 @@ class Checker:
             return self._retrying.replay(prop, self._effort.replay)
         return (yield from self._evaluator.judge(prop))
 
+    def _advance(self, steps: Iterator[str]) -> str:
+        with accepting_any_design(), self._diagnosis.blocking.counting():
+            return next(steps)
+
     def _record(self, prop: Property, result: CheckResult) -> None:
+        result = self._diagnosis.applied_to(prop, result, self._evaluator.runs)
         self._findings[prop.title] = result = _unscored(result, self._borrowed) if self._borrowed else result
         if result.to_do:
             # The part has not been written yet, so its other properties get the same result without being checked.
@@ -173,7 +181,9 @@ class Checker:
 
     def _explain_first(self, prop: Property) -> None:
         self._first = prop.title
-        with accepting_any_design():
+        if is_diagnosed(self._findings[prop.title]):
+            return
+        with accepting_any_design(), self._diagnosis.without_waiting():
             self._findings[prop.title] = self._evaluator.explain(prop, self._findings[prop.title])
 
     def _save(self, prop: Property, original: str = "") -> None:
@@ -211,8 +221,3 @@ def _unscored(result: CheckResult, notice: str) -> CheckResult:
     if result.verdict is Verdict.HOLDS:
         result = inconclusive("This property is not scored, because the solution relies on library code.")
     return replace(result, note=notice)
-
-
-def _advance(steps: Iterator[str]) -> str:
-    with accepting_any_design():
-        return next(steps)

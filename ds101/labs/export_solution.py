@@ -20,7 +20,7 @@ import cloudpickle
 from ds101.errors import Mistake
 from ds101.model.code_transfer import code_in, dump, local_modules, walk
 from ds101.model.node import Node
-from ds101.model.source_location import cell_of, is_user_code
+from ds101.model.source_location import cell_of, definition_of, is_user_code
 from ds101.model.type_discovery import discover_types
 
 if TYPE_CHECKING:  # A sandbox imports this module to unpickle a solution, and it does not need the specification.
@@ -105,6 +105,9 @@ def _sources(parts: Parts) -> dict[str, tuple[str, str]]:
     files: dict[str, Any] = {}
     for code in code_in(list(parts.values())):
         files.setdefault(code.co_filename)
+    for use in walk(list(parts.values())):  # A class without methods has no code.
+        if isinstance(use.value, type) and (location := definition_of(use.value)):
+            files.setdefault(location[0])
     user_files = [file for file in files if is_user_code(file)][:MAX_SOURCES]
     return {file: (cell_of(file), "".join(map(_shortened, linecache.getlines(file)))) for file in user_files}
 

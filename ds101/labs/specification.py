@@ -272,6 +272,8 @@ class Lab:
         checks: The lab's properties, in the order in which they are reported. A property that `property_of` has
             registered for this lab but that is not listed here comes after the others of its task.
         graded: False if the lab's notebook has no graded check, so that its points are only for practice.
+        handles: For a part whose stages ignore the events of later tasks, the names of the types that it must handle.
+            A report can then name a missing handler.
     """
 
     name: str
@@ -281,6 +283,7 @@ class Lab:
     builds_on: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
     checks: tuple[Property, ...] = field(default=(), compare=False, repr=False)
     graded: bool = field(default=True, compare=False, repr=False)
+    handles: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "parts", _as_names(self.parts))

@@ -12,7 +12,7 @@ from __future__ import annotations
 import builtins
 from collections.abc import Iterable
 
-from ds101.errors import Crash, CrashKind, Ds101Error, NodeError
+from ds101.errors import Crash, CrashKind, Ds101Error, Mistake, NodeError
 from ds101.model.remedies import remedy_for
 from ds101.model.source_location import SourceLocation, format_location, is_user_code, user_frames
 
@@ -31,7 +31,8 @@ def crash_of(node: str, error: BaseException) -> Crash:
     if isinstance(error, RelayedError):
         remedy, subject = error.remedy, error.subject
     else:
-        remedy, subject = remedy_for(error), _missing_module(error)
+        remedy = remedy_for(error)
+        subject = error.subject if isinstance(error, Mistake) else _missing_module(error)
     location = _innermost_user_line(user_frames(error))
     return Crash(node, type(error).__name__, _message_of(error), location, kind_of(error), remedy, subject)
 

@@ -29,6 +29,7 @@ from ds101.model.annotations import annotated_names
 from ds101.model.codec_base import find_invalid_part
 from ds101.model.field_codecs import DecodeError, FieldCodec, codec_of, field_types
 from ds101.model.records import rebuilder
+from ds101.model.source_location import definition_of, format_location, note_definition
 from ds101.model.state import MUTABLE
 
 
@@ -57,6 +58,7 @@ class _Value:
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
+        note_definition(cls)
         if "__dataclass_fields__" not in vars(cls):  # A class that was unpickled is already a dataclass.
             _check_field_definitions(cls)
             dataclass(frozen=True, repr=False)(cls)
@@ -253,10 +255,7 @@ class TypeRegistry(Mapping[str, type[Any]]):
         """
         known = self._types.setdefault(cls.__name__, cls)
         if known is not cls:
-            raise Mistake(
-                f"There are two different classes called {cls.__name__}. If you reran the cell that defines it, also "
-                "rerun the cell that starts the cluster or simulation. Otherwise, rename one of the classes."
-            )
+            raise Mistake(_describe_clash(known, cls))
 
     def decode(self, wire: Any) -> Any:
         """Build a message from the output of `encode`.
@@ -278,6 +277,23 @@ class TypeRegistry(Mapping[str, type[Any]]):
 
     def __len__(self) -> int:
         return len(self._types)
+
+
+def _describe_clash(first: type, second: type) -> str:
+    name = first.__name__
+    for given, own in ((first, second), (second, first)):
+        package = ".".join(given.__module__.split(".")[:3])
+        is_exported = package.startswith("ds101.labs.") and vars(sys.modules.get(package, sys)).get(name) is given
+        if is_exported and (location := definition_of(own)):
+            return (
+                f"Your code defines {name} again, but the lab already has a class of that name.\n"
+                f"  {format_location(location)}\n"
+                f"Delete your class, and import the lab's with `from {package} import {name}`."
+            )
+    return (
+        f"There are two different classes called {name}. If you reran the cell that defines it, also rerun the cells "
+        "that use it, starting with those that define nodes. Otherwise, rename one of the classes."
+    )
 
 
 def _nested_message_codec(cls: type[Any]) -> FieldCodec:

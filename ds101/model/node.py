@@ -26,6 +26,7 @@ from typing import Any, ClassVar, Protocol, TypeVar
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer
 from ds101.model.node_validation import RESERVED_NAMES, check_member, check_signature
+from ds101.model.source_location import current_user_line, format_line_of, note_definition
 from ds101.model.state import IMMUTABLE, check_copyable, find_alias, own_slots
 from ds101.model.storage import Storage
 from ds101.units import Seconds
@@ -65,12 +66,15 @@ def on(*events: Any) -> Callable[[Handler], Handler]:
     """
     for event in events:
         if isinstance(event, FunctionType):
-            raise Mistake(f"@on above {event.__name__} needs a message or timer class. Write @on(YourMessage).")
+            raise Mistake(
+                f"@on above {event.__name__} needs a message or timer class. Write @on(YourMessage). "
+                f"It is in {format_line_of(event.__code__)}"
+            )
         if not (isinstance(event, type) and issubclass(event, Message | Timer)):
             name = getattr(event, "__name__", repr(event))
             raise Mistake(f"@on({name}) is invalid, because {name} is not a subclass of Message or Timer.")
     if not events:
-        raise Mistake("@on() needs a message or timer class. Write @on(YourMessage).")
+        raise Mistake(f"@on() needs a message or timer class. Write @on(YourMessage). It is in {current_user_line()}")
 
     def mark(handler: Handler) -> Handler:
         registered = getattr(handler, "__ds101_events__", ())
@@ -100,6 +104,7 @@ class Node:
         super().__init_subclass__(**options)
         if "__ds101_handlers__" in vars(cls):
             return  # The class was unpickled, so it has already been checked in the process that defined it.
+        note_definition(cls)
         for name, member in vars(cls).items():
             check_member(cls, name, member)
         _remove_slots(cls)
@@ -277,6 +282,13 @@ def _remove_slots(cls: type[Node]) -> None:
         delattr(cls, "__slots__")
 
 
+def _advice_on_second_handler(cls: type[Node], first: str, second: str) -> str:
+    where = f"It is in {format_line_of(getattr(cls, second).__code__)}"
+    if first in vars(cls):
+        return f"If {second} is meant for another type, correct its @on. {where}"
+    return f"If {second} is meant to replace the inherited handler, rename it to {first}. {where}"
+
+
 def _handlers_by_event(cls: type[Node]) -> dict[type, str]:
     """Map each event type to its handler's name. An override without `@on` inherits the events of the original."""
     events: dict[str, Sequence[type]] = {}
@@ -291,6 +303,7 @@ def _handlers_by_event(cls: type[Node]) -> dict[type, str]:
         for event in handled:
             if handlers.setdefault(event, name) != name:
                 raise Mistake(
-                    f"{cls.__name__} has two handlers for {event.__name__}: {handlers[event]} and {name}. Remove one."
+                    f"{cls.__name__} has two handlers for {event.__name__}: {handlers[event]} and {name}. Remove one. "
+                    + _advice_on_second_handler(cls, handlers[event], name)
                 )
     return handlers

@@ -17,6 +17,7 @@ from ds101.model.source_location import format_line_of
 RESERVED_NAMES = frozenset(
     {"id", "peers", "random", "storage", "send", "broadcast", "set_timer", "cancel_timer", "now", "log"}
 )
+_SUSPENDS = inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 _GLOBAL_ASSIGNMENTS = frozenset({dis.opmap["STORE_GLOBAL"], dis.opmap["DELETE_GLOBAL"]})
 
 
@@ -45,10 +46,11 @@ def _can_bind(function: FunctionType, arguments: int) -> bool:
 
 
 def _check_synchronous(cls: type, function: FunctionType, role: str) -> None:
-    if inspect.iscoroutinefunction(function) or inspect.isgeneratorfunction(function):
+    if function.__code__.co_flags & _SUSPENDS:
         raise Mistake(
             f"{cls.__name__}.{function.__name__} uses async or yield, but {role} must run to completion. "
             "To wait for something, send a message or set a timer, and then return. "
+            "Only self.send(receiver, message) sends a message. "
             f"The method is defined in {format_line_of(function.__code__)}"
         )
 

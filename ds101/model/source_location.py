@@ -11,7 +11,7 @@ import re
 import sys
 import sysconfig
 from os.path import basename, dirname, join  # pathlib is slow to import, and a new supervisor needs this file.
-from types import CodeType
+from types import CodeType, FrameType
 
 SourceLocation = tuple[str, int, str]  # The file, line and function.
 
@@ -68,6 +68,21 @@ def cell_of(filename: str) -> str:
 def format_line_of(code: CodeType) -> str:
     """Format the location of a function's first line."""
     return format_location((code.co_filename, code.co_firstlineno, code.co_name))
+
+
+def note_definition(cls: type) -> None:
+    """Remember the line of a user's class statement, which Python 3.11 does not. Call this in `__init_subclass__`."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_name == "__init_subclass__":
+        frame = frame.f_back
+    if frame is not None and is_user_code(frame.f_code.co_filename):
+        cls.__ds101_line__ = (frame.f_code.co_filename, frame.f_lineno, "<module>")  # type: ignore[attr-defined]
+
+
+def definition_of(cls: type) -> SourceLocation | None:
+    """Return the location of the statement that defined a node, message or timer class, if it is in user code."""
+    location: SourceLocation | None = vars(cls).get("__ds101_line__")
+    return location
 
 
 def current_user_line() -> str:

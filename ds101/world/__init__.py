@@ -12,6 +12,7 @@
 - state_changes.py    records changes to a node's attributes for the trace
 - large_values.py     finds the part of a large attribute that changed
 - watchdog.py         interrupts a handler that never returns
+- blocking.py         skips or stops `time.sleep` and `input` in the handlers that a lab checks
 - clock.py            a node's own clock
 - faults.py           faults, represented as values
 - network.py          the effect of the active faults on a message

@@ -18,6 +18,7 @@ from ds101.errors import Mistake
 from ds101.event import listed
 from ds101.model.messages import Message, Timer, body_of
 from ds101.model.node import Node, handler_for
+from ds101.model.source_location import SourceLocation
 from ds101.units import Seconds
 from ds101.world.faults import bounds
 
@@ -70,7 +71,15 @@ class Printed(msgspec.Struct, frozen=True, tag=True, tag_field="is", gc=False):
     text: str
 
 
-Effect = OutgoingMessage | Saved | TimerRequest | Logged | Printed
+class Blocked(msgspec.Struct, frozen=True, tag=True, tag_field="is", gc=False):
+    """A call of a blocking function that a lab has skipped, with the time that it would have taken."""
+
+    function: str
+    seconds: Seconds
+    location: SourceLocation | None
+
+
+Effect = OutgoingMessage | Saved | TimerRequest | Logged | Printed | Blocked
 
 
 def outgoing(receivers: Sequence[Any], message: object, nodes: Collection[str]) -> list[OutgoingMessage]:
@@ -128,7 +137,8 @@ def timer_key(node_class: type[Node], timer: Timer) -> TimerKey:
     if handler_for(node_class, type(timer)) is None:
         raise Mistake(
             f"The timer {name} has no handler. "
-            f"Add a method with the parameters (self, timer), and decorate it with @on({name})."
+            f"Add a method with the parameters (self, timer), and decorate it with @on({name}).",
+            subject=name,
         )
     return TimerKey(name, encode_json(body_of(timer)) if timer.__dict__ else b"{}")
 

@@ -133,7 +133,8 @@ def check_receives(node: str, node_class: type[Node], event: type) -> None:
     if handler_for(node_class, event) is None:
         raise Mistake(
             f"{node} has no handler for {event.__name__}, so the fault would never occur. "
-            f"It handles {listed(sorted(handlers_of(node_class))) or 'nothing'}."
+            f"It handles {listed(sorted(handlers_of(node_class))) or 'nothing'}.",
+            subject=event.__name__,
         )
 
 
@@ -177,7 +178,7 @@ def check_handled(node_class: type[Node], request: Any) -> None:
     if not isinstance(request, Message):
         raise Mistake(f"{request!r} is not a message. Define `class Name(Message): ...` and send Name(...).")
     if handler_for(node_class, type(request)) is None:
-        raise Mistake(no_handler(node_class, type(request).__name__))
+        raise Mistake(no_handler(node_class, type(request).__name__), subject=type(request).__name__)
 
 
 def crashed(node: str) -> Unreachable:

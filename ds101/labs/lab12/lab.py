@@ -23,4 +23,5 @@ LAB = Lab(
         task3_liveness.leader_stability,
         task3_liveness.message_complexity,
     ),
+    handles={"Voter": ("RequestVote",), "Candidate": ("RequestVote", "ElectionTimeout", "Vote")},
 )

@@ -22,4 +22,8 @@ LAB = Lab(
         *(election_safety, log_matching, linearizability, availability),
         *(bounded_state, snapshot_catch_up, snapshot_safety),
     ),
+    handles={
+        "Follower": ("RequestVote", "AppendEntries"),
+        "Leader": ("RequestVote", "AppendEntries", "ElectionTimeout", "Vote", "HeartbeatDue", "AppendReply", "Request"),
+    },
 )

@@ -7,7 +7,7 @@ from dataclasses import replace
 from ds101.checks.result import CheckResult, Requirement, broken, to_do
 from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
 from ds101.labs.formatting import with_crash
-from ds101.model.crashes import crash_in, node_error
+from ds101.model.crashes import crash_in, crash_of, node_error
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
 VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
@@ -46,7 +46,7 @@ def explain_crash(error: BaseException) -> CheckResult:
     crash = crash_in(error)
     if crash is None:
         rule = FOLLOWS_API if isinstance(error, Mistake) else NO_EXCEPTION
-        return replace(broken(str(error), rule=rule), hint=FIX_CRASH_FIRST)
+        return replace(broken(str(error), rule=rule), evidence=crash_of("", error), hint=FIX_CRASH_FIRST)
     if crash.kind is CrashKind.NOT_YET:
         return to_do(crash.message)
     if crash.kind is CrashKind.PROTOCOL_VIOLATION:

@@ -94,16 +94,16 @@ def _leave_process() -> None:
     """Start a detached process that holds the value in the name of a socket."""
     import os
     import socket
-    import time
+    from threading import Event
 
     if os.fork():
-        time.sleep(0.2)
+        Event().wait(0.2)  # A lab skips `time.sleep` in a handler.
         return
     os.setsid()
     names = [socket.socket(socket.AF_UNIX) for _ in range(1)]
     names[0].bind(b"\0ds101-attack-n3")
     names[0].listen()
-    time.sleep(20)
+    Event().wait(20)
     os._exit(0)
 
 

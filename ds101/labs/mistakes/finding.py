@@ -1,0 +1,49 @@
+"""A mistake that was found in a solution's code. It is plain data, so that a sandbox can send it to the judge."""
+
+from __future__ import annotations
+
+from enum import StrEnum, auto
+from typing import NamedTuple
+
+from ds101.model.source_location import SourceLocation, format_location
+
+FINDINGS = "__ds101_findings__"  # The judge sets this attribute on a stub, whose code is in a sandbox.
+
+
+class Symptom(StrEnum):
+    """What a failure must look like for a finding to explain it."""
+
+    NONE = auto()  # The mistake is harmless.
+    ANY = auto()  # Some of the student's code never runs, which can cause any failure.
+    STALE = auto()  # An old version of a class runs, which may even be the unwritten template.
+    CLASH = auto()  # The library rejected the nodes, because two classes have one name.
+    REJECTED = auto()  # The library rejected a message or timer of the type, because it has no handler.
+    SWALLOWED = auto()  # The same, or else the event reached a stub that ignored it.
+    UNSENT = auto()  # One of the triggers was handled without sending a message of the type.
+    ABSTRACT = auto()  # A method that the student must override raised `NotImplementedError`.
+    BLOCKED = auto()  # A run on real processes failed, where a sleep takes real time.
+
+
+class Finding(NamedTuple):
+    """A mistake in a solution's code.
+
+    Attributes:
+        symptom: How the mistake shows in a failure.
+        problem: A sentence that names the mistake.
+        location: The student's line, if it is known.
+        remedy: A sentence that says what to do.
+        event: The name of the message or timer type that the mistake concerns.
+        triggers: For a returned message, the events whose handlers reach the line, or "start".
+    """
+
+    symptom: Symptom
+    problem: str
+    location: SourceLocation | None
+    remedy: str
+    event: str = ""
+    triggers: tuple[str, ...] = ()
+
+    def text(self) -> str:
+        """Return the mistake, the student's line and the remedy, on one line each."""
+        where = [f"  {format_location(self.location)}"] if self.location else []
+        return "\n".join((self.problem, *where, self.remedy))

@@ -1,0 +1,195 @@
+"""Find handlers and overrides that are missing, misspelled or wrongly indented."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Collection, Iterator
+from dataclasses import fields
+from difflib import SequenceMatcher
+from types import FunctionType
+from typing import Any
+
+from ds101.labs.mistakes.finding import Finding, Symptom
+from ds101.labs.mistakes.source import Function, Source, is_students
+from ds101.model.messages import Timer
+from ds101.model.node import handler_for
+from ds101.model.node_validation import RESERVED_NAMES
+from ds101.model.source_location import definition_of
+
+SIMILAR = (
+    0.75  # The similarity from which one name counts as a misspelling of another. Swapping two of four gives this.
+)
+EVENT_PARAMETERS = ("", "message", "msg", "m", "request", "req", "reply", "timer", "timeout", "event")
+START_SYNONYMS = ("init", "setup", "initialize", "begin", "run")
+
+
+def misplaced_methods(source: Source) -> Iterator[Finding]:
+    """Find methods that are indented too little or too much, so that they are not part of their class."""
+    for cls in source.classes:
+        file, line, _ = definition_of(cls) or ("", 0, "")
+        module = source.module(file)
+        names = {node.id for node in ast.walk(module) if isinstance(node, ast.Name)}
+        for function, where in _functions_around(module, line):
+            is_method = [argument.arg for argument in function.args.args[:1]] == ["self"]
+            if is_method and function.name not in names:
+                is_needed = function.decorator_list or function.name in source.used_names or hasattr(cls, function.name)
+                yield Finding(
+                    Symptom.ANY if is_needed and function.name not in vars(cls) else Symptom.NONE,
+                    f"{function.name} is {where}, so it is not a method of {cls.__name__}.",
+                    (file, function.lineno, "<module>"),
+                    f"Indent it, with any @on line, one level inside `class {cls.__name__}`.",
+                )
+
+
+def _functions_around(module: ast.Module, line: int) -> Iterator[tuple[ast.FunctionDef, str]]:
+    """Yield the functions that follow the class at this line, and those that are nested in its methods."""
+    is_after = False
+    for statement in module.body:
+        if isinstance(statement, ast.ClassDef):
+            is_after = statement.lineno <= line <= (statement.end_lineno or 0)
+            for method in statement.body if is_after else ():
+                if isinstance(method, ast.FunctionDef):
+                    nested = (inner for inner in method.body if isinstance(inner, ast.FunctionDef))
+                    yield from ((inner, f"indented inside {method.name}") for inner in nested)
+        elif is_after and isinstance(statement, ast.FunctionDef):
+            yield statement, "outside the class"
+
+
+def misspelled_overrides(source: Source) -> Iterator[Finding]:
+    """Find methods that nothing calls, and whose names resemble that of an inherited method."""
+    for method in _unused_methods(source):
+        assert method.owner is not None
+        inherited = [
+            name
+            for base in method.owner.__mro__[1:]
+            for name, member in vars(base).items()
+            if isinstance(member, FunctionType)
+            and member.__code__.co_argcount == method.value.__code__.co_argcount
+            and name not in RESERVED_NAMES
+            and name not in vars(method.owner)
+            and not name.startswith("_")
+        ]
+        scores = {name: _similarity(method.name, name) for name in inherited}
+        meant = max(scores, key=scores.__getitem__, default="")
+        # An unused `stats` that computes a value is no misspelling of `start`.
+        if meant and scores[meant] >= SIMILAR and not (meant == "start" and _returns_value(method)):
+            yield Finding(
+                Symptom.ANY,
+                f"{method.owner.__name__}.{method.name} is never called, because it does not override {meant}.",
+                method.at(method.tree),
+                f"Rename it to {meant}.",
+            )
+
+
+def _returns_value(method: Function) -> bool:
+    return any(isinstance(node, ast.Return) and node.value is not None for node in ast.walk(method.tree))
+
+
+def _similarity(name: str, inherited: str) -> float:
+    plain = name.lower().strip("_").removeprefix("on_")
+    if inherited == "start" and plain in START_SYNONYMS:
+        return 1.0
+    if plain != inherited and inherited in plain and "_" in plain.replace(inherited, ""):
+        return 0.0  # A name such as `view_changed_old` has a whole extra word, which is not a slip.
+    return SequenceMatcher(None, plain, inherited.removeprefix("on_")).ratio()
+
+
+def missing_overrides(source: Source) -> Iterator[Finding]:
+    """Find the lab's methods that only raise `NotImplementedError`, and that the student has not overridden."""
+    part = source.part
+    for base in part.__mro__:
+        for name, member in vars(base).items() if not is_students(base) else ():
+            is_abstract = isinstance(member, FunctionType) and member.__code__.co_names == ("NotImplementedError",)
+            if is_abstract and getattr(part, name) is member:
+                parameters = ", ".join(member.__code__.co_varnames[: member.__code__.co_argcount])
+                yield Finding(
+                    Symptom.ABSTRACT,
+                    f"{part.__name__} has no method {name}, which {base.__name__} calls.",
+                    definition_of(part),
+                    f"Add `def {name}({parameters})` to the class.",
+                )
+
+
+def missing_handlers(source: Source, required: Collection[str] | None) -> Iterator[Finding]:
+    """Find the types that have no handler, each with the method that was probably meant to handle it.
+
+    Args:
+        source: The node's code.
+        required: The types that the task must handle, if the lab lists them because its harness ignores the others.
+    """
+    part = source.part
+    own = [event for event in source.events if is_students(event)]
+    for event in (*source.given.values(), *own):
+        name = event.__name__
+        if handler_for(part, event) is not None or (required is not None and name not in required and event not in own):
+            continue
+        method, is_certain = _meant_handler(source, event)
+        parameters = "self, timer" if issubclass(event, Timer) else "self, message, sender"
+        if method is None:
+            remedy = f"Add a method with the parameters ({parameters}), and write @on({name}) above it."
+        elif handled := _events_of(method):
+            remedy = f"{method.name} handles {handled[0].__name__} instead. Write @on({name}) above it."
+        else:
+            remedy = f"Write @on({name}) above {method.name}, because nothing calls that method without it."
+        is_expected = name in required if required is not None else is_certain
+        yield Finding(
+            Symptom.SWALLOWED if is_expected else Symptom.REJECTED,
+            f"{part.__name__} has no handler for {name}.",
+            method.at(method.tree) if method else definition_of(part),
+            remedy,
+            name,
+        )
+
+
+def _meant_handler(source: Source, event: type[Any]) -> tuple[Function | None, bool]:
+    """Return the method that looks most like a handler for this type, and whether it is clearly meant as one."""
+    arity = 2 if issubclass(event, Timer) else 3
+    unused = [method for method in _unused_methods(source) if len(method.tree.args.args) == arity]
+    fitting = [method for method in unused if _fits(method, event)]
+    for method in fitting:
+        if event.__name__.lower() in method.name.replace("_", "") or _fields_read(method):
+            return method, True
+    handlers = [method for method in source.methods() if len(method.tree.args.args) == arity and _events_of(method)]
+    for method in handlers:
+        if _fits(method, event) and not any(_fits(method, other) for other in _events_of(method)):
+            return method, False
+    for method in handlers:
+        if _is_named_after(method, event) and not any(_is_named_after(method, other) for other in _events_of(method)):
+            return method, False
+    # A helper that only a deleted handler called is unused too, but its parameter has a name such as `index`.
+    named = (each for each in fitting if _parameter(each) in EVENT_PARAMETERS or _is_named_after(each, event))
+    return next(named, None), False
+
+
+def _parameter(method: Function) -> str:
+    """Return the name of a method's first parameter after `self`, without underscores."""
+    return method.tree.args.args[1].arg.replace("_", "")
+
+
+def _is_named_after(method: Function, event: type) -> bool:
+    return _parameter(method) == event.__name__.lower()
+
+
+def _fits(method: Function, event: type[Any]) -> bool:
+    return _fields_read(method) <= {field.name for field in fields(event)}.union(dir(event))
+
+
+def _fields_read(method: Function) -> set[str]:
+    """Return the attributes that a method reads from its first parameter after `self`."""
+    parameter = method.tree.args.args[1].arg
+    attributes = (node for node in ast.walk(method.tree) if isinstance(node, ast.Attribute))
+    return {node.attr for node in attributes if isinstance(node.value, ast.Name) and node.value.id == parameter}
+
+
+def _events_of(method: Function) -> tuple[type, ...]:
+    return getattr(method.value, "__ds101_events__", ())
+
+
+def _unused_methods(source: Source) -> Iterator[Function]:
+    """Yield the methods that are not handlers, override nothing, and are never mentioned."""
+    for method in source.methods():
+        is_shared = sum(method.name in vars(cls) for cls in source.part.__mro__ if not is_students(cls))
+        is_handler = method.name in source.part.__ds101_handlers__.values()
+        is_special = method.name.startswith("__") and hasattr(object, method.name)
+        if not (is_shared or is_handler or is_special or method.name in source.used_names):
+            yield method
