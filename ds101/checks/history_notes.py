@@ -8,9 +8,9 @@ from datetime import datetime
 from typing import Any
 
 from ds101.checks.event_times import comparable, is_count
-from ds101.checks.fields import format_value, short_text
+from ds101.checks.fields import format_value
 from ds101.checks.first_violation import FirstViolation
-from ds101.checks.impossible_reads import HINTS, RECORD_AS_INFO
+from ds101.checks.impossible_reads import HINTS, RECORD_AS_INFO, format_invocation
 from ds101.checks.input_limits import position
 from ds101.checks.model import Model
 from ds101.checks.recording import Recording
@@ -20,7 +20,6 @@ from ds101.checks.search_operations import items_of, program_order_predecessors,
 from ds101.checks.unknown import UNKNOWN
 from ds101.checks.values import hashable
 from ds101.draw.text_format import counted
-from ds101.draw.timeline import clock
 from ds101.history import Operation
 from ds101.verdict import Verdict
 
@@ -101,6 +100,6 @@ def _failed_operation_note(operations: Sequence[Operation], violation: FirstViol
         prefix = until(items, sum(item.ended <= deadline for item in items), model)
         search = Search(prefix, model, program_order_predecessors(prefix, ties_only=True), real_time=True)
         if search.run(MAX_SUSPECT_STEPS, MAX_SUSPECT_BYTES) is Verdict.HOLDS:
-            name = f"{suspect.client}'s {short_text(suspect.request, None, 'ok')} at {clock(suspect.began)} s"
+            name = format_invocation(suspect)
             yield f"This reply would be valid if {name}, which was recorded as failed, took effect. {RECORD_AS_INFO}"
             return

@@ -131,11 +131,17 @@ def _cause(
     return ("late", writer.operation) if writer.began > deadline else ("never", None)
 
 
+def format_invocation(operation: Operation) -> str:
+    """Format an operation's client and request, with the time at which it began if its history has times."""
+    name = f"{operation.client}'s {short_text(operation.request, None, 'ok')}"
+    return f"{name} at {clock(operation.began)} s" if operation.timed else name
+
+
 def _predicate(cause: Cause, writer: Operation | None, model: Model) -> str:
     is_counter = isinstance(model, Counter)
     if writer is None:
         return "the additions cannot produce" if is_counter else "nobody wrote"
-    name = f"{writer.client}'s {short_text(writer.request, None, 'ok')} at {clock(writer.began)} s"
+    name = format_invocation(writer)
     if cause == "failed":
         claim = "the successful additions cannot produce" if is_counter else "only a failed write has written"
         return f"{claim}: {name} was recorded as failed"

@@ -12,10 +12,11 @@ from ds101.checks.result import CheckResult
 from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.stage_result import Failure, StageResult
+from ds101.model.node import Node
 from ds101.trace import Trace
 from ds101.trials import Run, Trial
 from ds101.trials.reductions import ShrinkRules
-from ds101.trials.trial import Nodes, Settings
+from ds101.trials.trial import Nodes, Settings, trial_from
 
 Trials = Callable[[Random, int], Iterator[Trial]]
 Outcome = Callable[[], Run]
@@ -65,6 +66,10 @@ class BaseStage(ABC):
             HarnessError: If a run on real processes could not be completed.
         """
 
+    @abstractmethod
+    def classes(self, nodes: Nodes, line: ReplayLine, /) -> dict[str, type[Node]]:
+        """Return the class of each node in a run, by name."""
+
     @property
     def simulated(self) -> TrialStage | None:
         """The stage that runs the same trials in the simulation, or None if this stage has no trials."""
@@ -81,6 +86,10 @@ class TrialStage(BaseStage):
 
     trials: Trials
     runtimes = (Runtime.SIMULATION, Runtime.PROCESSES)
+
+    def classes(self, nodes: Nodes, line: ReplayLine, /) -> dict[str, type[Node]]:
+        """Return the class of each node in a run, which its trial determines."""
+        return trial_from(line.trial, nodes).classes(nodes)
 
     @abstractmethod
     def run(self, nodes: Nodes, trial: Trial) -> Run:

@@ -77,7 +77,8 @@ class StageEvaluator:
     @property
     def runs(self) -> int:
         """The number of trials that have been run so far."""
-        return sum(stage.runs for stage in (*self._runners.values(), *self._passed.values()))
+        in_workers = sum(stage.runs for stage in self._passed.values())
+        return in_workers + sum(runner.runs for runner in self._runners.values())
 
     @contextmanager
     def using_workers(self) -> Iterator[None]:

@@ -12,7 +12,7 @@ from ds101.draw import picture_of
 from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.base import TrialStage
-from ds101.labs.stages.crash_results import explain_crash
+from ds101.labs.stages.crash_results import ALLOWED_MESSAGES, explain_crash
 from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.pinned_steps import steps_with_sender
@@ -39,6 +39,10 @@ class TrialFailure(Failure):
 
     stage: TrialStage
     source: Trial
+
+    @property
+    def encoded_run(self) -> str:
+        return self.source.line()
 
     def trace(self, prop: Property) -> Trace | None:
         return self.run.trace if self.run is not None and prop.shows_run else None
@@ -117,7 +121,8 @@ def explain_run(
 
 def relevant_part(prop: Property, result: CheckResult, trace: Trace) -> Trace:
     """Return the events of a failing run that a student needs to see."""
-    trace = without_harness_crash(trace)
+    if result.rule == ALLOWED_MESSAGES:
+        trace = without_harness_crash(trace)
     if isinstance(result.evidence, Span) and trace.timed:
         trace = excerpt(trace, result.evidence)
     trace = prop.data["trace_filter"](trace) if "trace_filter" in prop.data else trace

@@ -74,7 +74,7 @@ class ModelCheckStage(BaseStage):
         """Prepare the search for one solution. The state limit is multiplied by `effort.size`."""
         return ModelCheck(self, parts, asked, effort.size * self.states)
 
-    def classes(self, nodes: Nodes) -> dict[str, type[Node]]:
+    def classes(self, nodes: Nodes, _: ReplayLine | None = None) -> dict[str, type[Node]]:
         """Return the class of each of the stage's nodes, by name."""
         return classes_by_name(nodes, self.n)
 
@@ -100,20 +100,14 @@ class ExploredFailure(Failure):
 
     stage: ModelCheckStage
     source: Witness | None  # There is none if the model checker could not start.
+    runtime = Runtime.MODEL_CHECKER
 
     @property
-    def _schedule(self) -> str:
+    def encoded_run(self) -> str:
         return "" if self.source is None else self.source.schedule
-
-    @property
-    def origin(self) -> tuple[str, str]:
-        return self.stage.name, self._schedule
 
     def trace(self, _: Property) -> Trace | None:
         return None if self.source is None else self.source.trace
-
-    def replay_line(self, prop: Property) -> ReplayLine:
-        return ReplayLine(prop.title, self.stage.name, Runtime.MODEL_CHECKER, self._schedule)
 
     def explain(self, prop: Property, parts: Parts, result: CheckResult) -> CheckResult:
         if self.source is None:

@@ -112,13 +112,11 @@ class ProcessFailure(TrialFailure):
     """A trial that failed on real processes. It can be shrunk only if some seed reproduces it in the simulation."""
 
     stage: ProcessStage
+    runtime = Runtime.PROCESSES
 
     @property
     def origin(self) -> None:
         return None
-
-    def replay_line(self, prop: Property) -> ReplayLine:
-        return ReplayLine(prop.title, self.stage.name, Runtime.PROCESSES, self.source.line())
 
     def line_to_retry(self, prop: Property, result: CheckResult) -> str:
         is_reproduced = result.replay and ReplayLine.parse(prop, result.replay).runtime is Runtime.SIMULATION

@@ -16,7 +16,6 @@ from ds101.labs.stages.base import BaseStage, stages_of
 from ds101.labs.stages.crash_results import explain_crash
 from ds101.labs.stages.explain_failure import explain_run
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.model.node import Node
 from ds101.trace import Trace
 from ds101.trials.trial import Nodes, Trial, trial_from
@@ -47,9 +46,7 @@ class Replay:
 
     def classes(self) -> dict[str, type[Node]]:
         """Return the class of each node, by name."""
-        if isinstance(self.stage, ModelCheckStage):
-            return self.stage.classes(self.nodes)
-        return self.trial().classes(self.nodes)
+        return self.stage.classes(self.nodes, self.line)
 
     def perform(self) -> tuple[CheckResult, Trace]:
         """Repeat the run, as `BaseStage.repeat` describes."""

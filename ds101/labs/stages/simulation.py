@@ -122,13 +122,7 @@ class SimulatedFailure(TrialFailure):
     """A trial that failed in the simulation, where its seed repeats it exactly."""
 
     stage: SimulationStage
-
-    @property
-    def origin(self) -> tuple[str, str]:
-        return self.stage.name, self.source.line()
-
-    def replay_line(self, prop: Property) -> ReplayLine:
-        return ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, self.source.line())
+    runtime = Runtime.SIMULATION
 
     def line_to_retry(self, prop: Property, _: CheckResult) -> str:
         return "" if self.run is None else str(self.replay_line(prop))

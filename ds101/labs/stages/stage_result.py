@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
+from typing import ClassVar
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
-from ds101.labs.replay_line import ReplayLine
+from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property, Stage
 from ds101.labs.stages.crash_results import HANDLER_RETURNS
 from ds101.trace import Trace
@@ -24,20 +25,23 @@ class Failure(ABC):
         source: What the stage needs to repeat the run.
         result: The result of the check.
         run: The run of the trial, if there was one.
+        runtime: Where the run took place.
     """
 
     stage: Stage
     source: object
     result: CheckResult
     run: Run | None = None
+    runtime: ClassVar[Runtime]
+
+    @property
+    @abstractmethod
+    def encoded_run(self) -> str:
+        """The trial or the schedule, as it appears in a replay line."""
 
     @abstractmethod
     def trace(self, prop: Property, /) -> Trace | None:
         """Return the events of the run, or None if there is no run or the property shows only its headline."""
-
-    @abstractmethod
-    def replay_line(self, prop: Property) -> ReplayLine:
-        """Return the line that repeats the run as it was found."""
 
     @abstractmethod
     def explain(self, prop: Property, parts: Parts, result: CheckResult, /) -> CheckResult:
@@ -48,9 +52,13 @@ class Failure(ABC):
         """Return the line that a later check can try first, or an empty string. `result` is the one reported."""
 
     @property
-    @abstractmethod
     def origin(self) -> tuple[str, str] | None:
         """The stage's key and the encoded run, or None if the run is not repeatable."""
+        return self.stage.name, self.encoded_run
+
+    def replay_line(self, prop: Property) -> ReplayLine:
+        """Return the line that repeats the run as it was found."""
+        return ReplayLine(prop.title, self.stage.name, self.runtime, self.encoded_run)
 
     def with_evidence(self, prop: Property) -> CheckResult:
         """Return the result with its origin, trace and replay line, without the cost of shrinking the run."""

@@ -41,10 +41,7 @@ JOBS = {
     "latest": Job(_unchanged, _last),  # Its result can be an empty string.
 }
 
-# The fixed inputs of real processes and of earlier replay lines.
-_UNUSUAL_TEXT = "  tab\tand\nline naïve 猫 🦉 a/b ../up %2F \"two\" '' 0 00 None A B C D E F G H"
-_INDEX_SPLITS = ((*PAGES[3], *PAGES[1], ("page 10", _UNUSUAL_TEXT)), (), (*PAGES[0], *PAGES[2]))
-INVERTED_INDEX = {"job": "index", "splits": _INDEX_SPLITS, "parts": 2}
+# The fixed input of real processes.
 WORD_COUNT = {"job": "count", "splits": (*PAGES, (), *PAGES[:2]), "parts": 5}
 
 

@@ -13,7 +13,6 @@ from ds101.trials.trial import Settings
 
 EVENTS = (ElectionTimeout, HeartbeatDue, RequestVote, Vote, Heartbeat, HeartbeatReply)
 FAST: Settings = {"ELECTION_TIMEOUT": (0.06, 0.12), "HEARTBEAT_INTERVAL": 0.02}
-SLOW: Settings = {"ELECTION_TIMEOUT": (0.4, 0.9), "HEARTBEAT_INTERVAL": 0.1}
 
 # Each cast lists the nodes from n1 on. A string is the name of the student's part.
 CASTS: dict[str, tuple[str | type[Node], ...]] = {
