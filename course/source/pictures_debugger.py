@@ -71,7 +71,7 @@ def main() -> None:
     ):
         page = browser.new_page(viewport={"width": 1000, "height": 900})
         page.set_content(f"<!doctype html><body style='margin:8px'>{debugger.html()}")
-        page.get_by_text("Lead A").wait_for()
+        page.locator(".reason").wait_for()
         page.locator(".ds101-player").screenshot(path=PICTURE)
     print(f"drew {PICTURE}")
 

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from functools import cached_property
 from pathlib import Path
 
+from ds101.checks.render import with_code
 from ds101.debugger.lead import Lead
 from ds101.debugger.lead_report import leads_as_html, leads_as_short_text, leads_as_text
 from ds101.debugger.payload import Detail, Payload
@@ -32,7 +33,8 @@ DETAILS = (
 )
 TOO_LARGE = "<p>This run is too large for the debugger. Try a run with fewer nodes or a smaller state.</p>"
 WEB = Path(__file__).with_name("web")
-MODULES = tuple(WEB / f"{name}.js" for name in ("timeline", "values", "listing", "step", "state", "debugger"))
+SCRIPTS = ("timeline", "values", "entries", "listing", "step", "state", "debugger")
+MODULES = tuple(WEB / f"{name}.js" for name in SCRIPTS)
 STYLE = WEB / "debugger.css"
 PAGE = """<!doctype html>
 <html lang="en">
@@ -43,6 +45,7 @@ PAGE = """<!doctype html>
 <title>ds101 debugger</title>
 </head>
 <body style="max-width:80rem;margin:1rem auto 40vh;padding:0 1rem">
+<p style="font:600 15px/1.4 system-ui,sans-serif;white-space:pre-wrap;overflow-wrap:anywhere">%s</p>
 %s
 </body>
 </html>
@@ -55,7 +58,8 @@ class Debugger:
     Args:
         recording: The run.
         leads: The steps to look at first. The debugger opens at the first, or at the last step if there are none.
-        headline: A description of the violation, which is shown at the end of the run.
+        headline: A description of the violation, which a saved page shows above the debugger. In a notebook, the
+            report shows it.
 
     Raises:
         Mistake: If a lead is not a step of the recording.
@@ -84,7 +88,7 @@ class Debugger:
 
     @cached_property
     def _html(self) -> str:
-        payload = Payload(self.recording, self.leads, self.headline)
+        payload = Payload(self.recording, self.leads)
         fallback = self.leads_as_html()
         fragments = (_fragment(payload, detail, fallback) for detail in DETAILS)
         return next(filter(None, fragments), TOO_LARGE)
@@ -112,7 +116,8 @@ class Debugger:
 
     def save(self, path: str | Path) -> None:
         """Write the debugger to one HTML file, which needs neither Python nor a network."""
-        Path(path).write_text(PAGE % self.html(), encoding="utf-8")
+        page = PAGE % (with_code(self.headline), self.html())
+        Path(path).write_text(page, encoding="utf-8", errors="replace")  # The headline may have a lone surrogate.
 
 
 def _fragment(payload: Payload, detail: Detail, fallback: str) -> str:

@@ -5,12 +5,13 @@ A stop is always referred to by its index in the whole run, even if some stops a
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ds101.debugger.histories import call_text, encode_history, histories_of, visible_part
+from ds101.debugger.histories import Variable, call_text, encode_history, histories_of, visible_part
 from ds101.debugger.lead import Lead
 from ds101.debugger.line_tracer import Line
 from ds101.debugger.recording import Function, Recording, Step
@@ -22,6 +23,7 @@ from ds101.live.player import row_numbers
 from ds101.trace import Trace
 
 CONDITIONS = ("start", "restart", "crash", "pause", "resume")
+DICT_ALLOWANCE = 10  # The whole history of a dict may take this many times the space of one value.
 
 
 class Detail(NamedTuple):
@@ -39,11 +41,17 @@ class Detail(NamedTuple):
 class Payload:
     """A recording, indexed so that it can be encoded at any level of detail."""
 
-    def __init__(self, recording: Recording, leads: Sequence[Lead], headline: str) -> None:
-        self.recording, self.leads, self.headline = recording, leads, headline
+    def __init__(self, recording: Recording, leads: Sequence[Lead]) -> None:
+        self.recording, self.leads = recording, leads
         self.own_nodes = recording.own_nodes
         self.stops = stops_of(recording)
         self.histories = histories_of(self.stops, self.own_nodes)
+        # To find the last change of one entry, the scripts need every value of a dict in full.
+        self.dict_histories = {
+            variable: encode_history(history)
+            for variable, history in self.histories.items()
+            if any(value and "{" in value and ": " in value for _, value in history)
+        }
         self.events = {event.id: event for event in recording.trace}
         self.stop_of = {event.id: index for index, stop in enumerate(self.stops) for event in stop.events}
         self.lines = {send.event.id: send.line for step in recording.steps for send in step.sends}
@@ -107,11 +115,7 @@ class _Encoder:
         stops.append({"index": kept[-1], "kind": "end", "title": "The run ends", "row": len(self._rows) - 1})
         messages = [self._message(run.events[name]) for name in self._sends]
         functions = [self._function(function) for function in self._functions]
-        variables = []
-        for (node, section, name), history in run.histories.items():
-            entries = [(index, value and self._clip(value)) for index, value in visible_part(history, kept)]
-            if any(value is not None for _, value in entries):
-                variables.append([node, section, self._clip(str(name)), encode_history(entries)])
+        variables = [data for variable in run.histories if (data := self._variable(variable, kept))]
         leads = [
             {"label": lead.label, "index": run.stop_of[lead.step.event.id], "reason": self._clip(lead.reason)}
             for lead in run.leads
@@ -127,10 +131,21 @@ class _Encoder:
             "variables": variables,
             "conditions": self._conditions(kept),
             "leads": leads,
-            "headline": self._clip(run.headline),
             "omitted": len(run.stops) + 1 - len(kept),
             "maxText": self._max_text if self._is_shortened else None,
         }
+
+    def _variable(self, variable: Variable, kept: Sequence[int]) -> list[Any]:
+        """Return the arguments of `Variable` in timeline.js, or an empty list if no kept stop shows a value."""
+        history = visible_part(self._run.histories[variable], kept)
+        if all(value is None for _, value in history):
+            return []
+        has_dicts = variable in self._run.dict_histories
+        entries = self._run.dict_histories.get(variable)
+        is_complete = has_dicts and len(json.dumps(entries)) <= DICT_ALLOWANCE * self._max_text
+        if not is_complete:
+            entries = encode_history([(index, value and self._clip(value)) for index, value in history])
+        return [variable.node, variable.section, self._clip(str(variable.name)), entries, has_dicts, is_complete]
 
     def _conditions(self, kept: Sequence[int]) -> dict[str, Any]:
         """Return the stops at which each of the user's nodes starts, crashes, pauses and resumes."""

@@ -21,12 +21,13 @@ from functools import lru_cache
 from types import SimpleNamespace
 from typing import Any
 
+from ds101.model.frozen import is_frozen
 from ds101.model.source_location import is_user_code
 from ds101.model.state import IMMUTABLE, own_slots, sets_within
 
 MAX_PARTS = 100_000  # The number of items and attributes of one value that are shown.
 MAX_DEPTH = 80  # Deeper parts, such as the tail of a linked list, would exceed Python's recursion limit.
-_BUILT_IN = frozenset({dict, list, tuple, set, frozenset, deque})
+_COLLECTIONS = (dict, list, tuple, set, frozenset, deque)
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
 # Requiring the closing angle bracket preserves user data such as "a write at 0x10".
 _END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")
@@ -48,8 +49,10 @@ def stable_repr(value: Any) -> str:
 def members_of(value: Any) -> dict[str, Any]:
     """Return the attributes of an object, or the fields of a named tuple."""
     kind: type = type(value)
-    declared = {name: getattr(value, name) for name in _declared_names(kind) if hasattr(value, name)}
-    return declared | getattr(value, "__dict__", {})
+    attributes = getattr(value, "__dict__", {})
+    if not (names := _declared_names(kind)):
+        return dict(attributes)
+    return {name: getattr(value, name) for name in names if hasattr(value, name)} | attributes
 
 
 @lru_cache(maxsize=256)
@@ -92,7 +95,7 @@ class _Writer:
             self._departures += 1
             return "..."
         self._parents.add(id(value))
-        text = self._collection(value) if type(value) in _BUILT_IN else self._object(value)
+        text = self._collection(value) if type(value) in _COLLECTIONS else self._object(value)
         self._parents.remove(id(value))
         return text
 
@@ -113,7 +116,9 @@ class _Writer:
 
     def _object(self, value: Any) -> str:
         kind: Any = type(value)
-        is_collection = isinstance(value, tuple(_BUILT_IN)) and not hasattr(kind, "_fields")
+        if hasattr(kind, "__ds101_value__") and is_frozen(value):  # Logs are full of messages, so this saves time.
+            return _own_text(value)
+        is_collection = isinstance(value, _COLLECTIONS) and not hasattr(kind, "_fields")
         if not is_helper_class(kind):
             return self._collection(value) if is_collection or isinstance(value, Mapping) else _own_text(value)
         members = members_of(value)

@@ -1,4 +1,7 @@
-// The debugger's panel under the player's picture, and all navigation. The player calls `extend`.
+// The debugger's panel above the player's picture, and all navigation. The player calls `extend`.
+
+const CAVEAT = "Select a lead to see why it was chosen. A lead is not proof, so check what the node did in that state.";
+const SIGNATURE_HEIGHT = 56; // In pixels. The three lines above the first that ran usually name the function.
 
 function extend(view) {
   view.host.debugger = new DebuggerPanel(view, new Timeline(view.run.tape.extension));
@@ -12,14 +15,15 @@ class DebuggerPanel {
     this.isComparing = false;
     this.includesHarness = false;
     this.jumps = []; // The place that each jump left, for the way back.
+    this.listed = null; // The variable whose entries are listed, and the text in the list's search field.
     this.places = html("div", "places");
     this.story = Object.assign(html("div", "step-title"), { ariaLive: "polite" });
     this.step = html("div", "step-pane");
     this.state = html("div", "state-pane");
     const panes = html("div", "panes", this.step, this.state);
-    // All controls go below the picture, so that they fit into one window with the panes that they change.
-    view.frame.append(html("div", "debugger", this.places), view.slider.parentNode);
-    view.frame.append(html("div", "debugger", this.story, panes, this.footer()));
+    // The picture comes last, so that a report and the code of its first lead fit into one window.
+    view.frame.prepend(html("div", "debugger", this.places));
+    view.slider.parentNode.after(html("div", "debugger", this.story, panes, this.footer()));
     view.frame.classList.add("debugging");
     view.frame.ariaLabel = "Debugger. Press the arrow keys to step, and hold Shift to step through one node's events.";
     view.frame.addEventListener("keydown", (event) => this.onKey(event), true);
@@ -27,6 +31,11 @@ class DebuggerPanel {
     view.onPosition = (row) => this.follow(row);
     view.onSelectNode = (node) => timeline.nodes.includes(node) && this.select(node);
     this.go(timeline.stop(timeline.leads[0]?.index) ?? timeline.lastStep);
+    // A notebook may create an output before it has a size, and nothing can be scrolled until then.
+    new ResizeObserver(() => {
+      this.revealCode();
+      this.revealChanges();
+    }).observe(this.step);
   }
 
   footer() {
@@ -45,7 +54,7 @@ class DebuggerPanel {
       "div",
       "help",
       limits.some(Boolean) && html("p", "limits", limits),
-      html("span", "", "Click a value or a received message to see where it came from."),
+      html("span", "", "Click a value, a dict entry or a received message to see where it came from."),
       html("span", "", key("←"), key("→"), " step, with ", key("Shift"), " one node"),
       stops.some((stop) => stop.harness) && html("label", "", checkbox, "Also stop at nodes that are not yours"),
     );
@@ -101,6 +110,14 @@ class DebuggerPanel {
     this.update(() => this.showState());
   }
 
+  // Opens the list of a variable's entries, or closes it if `variable` is null.
+  listEntries(variable, query) {
+    this.listed = variable && { variable, query };
+    this.update(() => this.showState(false));
+    this.state.querySelector(".entries input")?.focus({ preventScroll: true });
+    revealIn(this.state.querySelector(".variables"), this.state.querySelector(".entries"));
+  }
+
   onKey(event) {
     const { key, shiftKey } = event,
       step = (direction) => (shiftKey ? this.stepNode(direction) : this.view.stepper(direction));
@@ -111,7 +128,8 @@ class DebuggerPanel {
       End: () => this.jump(this.timeline.end),
       Backspace: () => this.back(),
     }[key];
-    if (!action || event.altKey || event.ctrlKey || event.metaKey || event.target.localName === "select") return;
+    const usesKeys = event.target.matches("select, [type=search]");
+    if (!action || event.altKey || event.ctrlKey || event.metaKey || usesKeys) return;
     event.preventDefault();
     event.stopPropagation();
     action();
@@ -128,8 +146,21 @@ class DebuggerPanel {
       this.step.replaceChildren(html("div", "", stepPane(this, stop)));
       this.showState();
     });
-    const line = this.step.querySelector("mark.followed") ?? this.step.querySelector("mark");
-    revealIn(this.step.querySelector(".listing"), line);
+    this.revealCode();
+  }
+
+  // Scrolls to the line that sent the followed message, or else to as many as possible of the lines that ran.
+  revealCode() {
+    const followed = this.step.querySelector("mark.followed"),
+      lines = followed ? [followed] : [...this.step.querySelectorAll("mark")];
+    this.step.scrollTop = 0;
+    revealIn(this.step.querySelector(".listing"), lines[0], lines.at(-1), SIGNATURE_HEIGHT);
+    revealIn(this.step, lines[0]);
+  }
+
+  revealChanges() {
+    const changed = [...this.state.querySelectorAll(".changed")];
+    revealIn(this.state.querySelector(".variables"), changed[0], changed.at(-1));
   }
 
   // Redraws some parts. It keeps the focus in the debugger, because otherwise the next key would go to the notebook.
@@ -153,20 +184,22 @@ class DebuggerPanel {
       const stop = timeline.stop(index);
       return place(`lead ${label}`, [html("b", "", label), timeline.nameOf(stop)], stop, reason);
     });
-    const end = place("end", [timeline.headline && html("b", "bad", "!"), "End"], timeline.end, timeline.headline);
-    const isHidden = this.view.frame.classList.contains("no-picture"),
-      toggle = this.button("picture", "link", isHidden ? "Show picture" : "Hide picture", () => this.togglePicture()),
-      invitation = leads.length > 0 && html("span", "", "Look first at");
-    this.places.replaceChildren(
-      html("div", "", html("strong", "", "Debugger"), toggle),
-      html("nav", "", invitation, leads, end),
-    );
+    const invitation = html("span", "", leads.length > 0 ? "Look first at" : "Go to"),
+      end = place("end", "End", timeline.end, "Go to the end of the run");
+    this.places.replaceChildren(html("nav", "", invitation, leads, end), this.reasons());
   }
 
-  togglePicture() {
-    this.view.frame.classList.toggle("no-picture");
-    this.update(() => this.showPlaces());
-    this.view.draw();
+  // Stacks the reasons of all leads and shows one of them, so that the controls below do not move from step to step.
+  reasons() {
+    const { leads } = this.timeline,
+      current = leads.find((lead) => lead.index === this.stop.index),
+      reason = (isShown, ...text) => html("p", isShown ? "reason" : "unselected", text);
+    return html(
+      "div",
+      "reasons",
+      leads.map((lead) => reason(lead === current, html("b", "", `Lead ${lead.label}`), withCode(lead.reason))),
+      leads.length > 0 && reason(!current, html("small", "", CAVEAT)),
+    );
   }
 
   showTitle() {
@@ -186,12 +219,11 @@ class DebuggerPanel {
     this.view.slider.setAttribute("aria-valuetext", stop.number ? `step ${stop.number}` : stop.title);
   }
 
-  showState() {
+  showState(revealsChanges = true) {
     const scrolled = this.state.querySelector(".variables")?.scrollTop ?? 0;
     this.state.replaceChildren(...statePane(this, this.stop));
-    const variables = this.state.querySelector(".variables");
-    variables?.scrollTo(0, scrolled);
-    revealIn(variables, this.state.querySelector(".changed"));
+    this.state.querySelector(".variables")?.scrollTo(0, scrolled);
+    if (revealsChanges) this.revealChanges();
     if (this.view.selectedNode === this.node) return;
     this.view.selectedNode = this.node;
     this.view.draw();
@@ -226,10 +258,12 @@ class DebuggerPanel {
   }
 }
 
-// Scrolls a container, but not the page, so that an element in it is visible.
-function revealIn(container, element) {
-  if (!container || !element) return;
+// Scrolls a container, but not the page, to show the elements from `first` to `last`, or as many of them as fit.
+// `margin` is the space to keep above the first.
+function revealIn(container, first, last = first, margin = 20) {
+  if (!container || !first) return;
   const outer = container.getBoundingClientRect(),
-    inner = element.getBoundingClientRect();
-  if (inner.top < outer.top || inner.top + 24 > outer.bottom) container.scrollTop += inner.top - outer.top - 60;
+    roomAbove = first.getBoundingClientRect().top - outer.top - margin,
+    overflow = last.getBoundingClientRect().bottom - outer.bottom + 4;
+  container.scrollTop += Math.min(roomAbove, Math.max(0, overflow));
 }

@@ -38,7 +38,7 @@ function stateSection(ui, stop, nodes, section) {
     variables = timeline.state(nodes, section, stop),
     isLost = (node) => section === "attributes" && timeline.condition(node, stop) === "crashed";
   const row = (variable, label) => {
-    const element = section === "timers" ? timerRow(ui, stop, variable, label) : valueRow(ui, variable, label);
+    const element = section === "timers" ? timerRow(ui, stop, variable, label) : valueRow(ui, stop, variable, label);
     element.classList.toggle("forgotten", isLost(variable.node));
     return ui.jumpOnClick(element, variable.origin);
   };
@@ -59,14 +59,19 @@ function stateSection(ui, stop, nodes, section) {
 // Shows one variable of every node that has it. Short values share a line.
 function comparison(name, variables, rowsOf) {
   const group = variables.filter((variable) => variable.name === name),
-    isShort = group.every(({ value }) => (value ?? "").length <= 16);
+    isShort = group.every(({ variable, value }) => !variable.hasDicts && (value ?? "").length <= 16);
   return html("div", `comparison${isShort ? " short" : ""}`, html("div", "name", name), html("div", "", rowsOf(group)));
 }
 
-function valueRow(ui, { name, value, old, origin, isAssigned }, label) {
+function valueRow(ui, stop, { variable, name, value, old, origin, isAssigned }, label) {
   const shown = html("div", "value", showValue(value, old)),
     link = ui.link(origin, isAssigned ? "before:" : "", undefined, `${name} was last changed in`);
-  return variableRow(value !== old, label, shown, link);
+  const row = variableRow(value !== old, label, shown, link);
+  if (!variable.hasDicts) return row;
+  shown.before(entriesButton(ui, variable));
+  if (variable.isComplete) followEntries(ui, stop, variable, shown);
+  if (ui.listed?.variable === variable) shown.before(entryList(ui, stop, variable));
+  return row;
 }
 
 function timerRow(ui, stop, { name, value, old, origin, isAssigned }, label) {

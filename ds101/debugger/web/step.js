@@ -8,6 +8,7 @@ function stepPane(ui, stop) {
   const { timeline } = ui,
     messages = (stop.sends ?? []).map((number) => timeline.messages[number]),
     notes = (kind) => (stop.notes ?? []).filter((note) => note[0] === kind).map((note) => note[1]);
+  const trigger = triggerSection(ui, stop);
   const where = stop.functions?.length > 1 ? `, in ${stop.functions.length} functions` : "";
   const output = [
     stop.printed && html("pre", "printed", stop.printed.replace(/\n$/, "")),
@@ -15,7 +16,7 @@ function stepPane(ui, stop) {
   ].flat();
   return [
     callouts(ui, stop, notes("error")),
-    triggerSection(ui, stop),
+    trigger && Object.assign(trigger, { className: "trigger" }),
     stop.functions && paneSection("Code", `The highlighted lines ran${where}.`, listing(ui, stop, messages)),
     messages.length > 0 && paneSection("Sent", "", sentMessages(ui, messages)),
     output.some(Boolean) && paneSection("Output", "", output),
@@ -38,15 +39,10 @@ function callouts({ timeline }, stop, errors) {
     partition: "Messages between the sides are lost until the partition heals.",
   };
   const isHarness = stop.number && !timeline.nodes.includes(stop.node),
-    isLast = stop === timeline.end || stop === timeline.lastStep,
     isCutShort = stop.number && !errors.length && next?.kind === "crash" && next.node === stop.node && next.isMidStep;
   return [
     gap > 0 && callout("", "", `The ${gap.toLocaleString("en")} events before this one are not included.`),
-    timeline.leads
-      .filter((lead) => lead.index === stop.index)
-      .map((lead) => callout("lead", `Lead ${lead.label}`, withCode(lead.reason))),
     errors.map((text) => callout("bad", "Exception", text)),
-    isLast && timeline.headline && callout("bad", "At the end of the run", timeline.headline),
     isCutShort && callout("bad", "Crash", `${stop.node} crashes in this step, so some of its effects may be lost.`),
     isHarness && callout("", "", `${stop.node} does not run your code, so its code and state are not shown.`),
     !isHarness && explanations[stop.kind] && callout("", "", explanations[stop.kind]),

@@ -4,8 +4,9 @@ const CHECKPOINT_INTERVAL = 64; // A history keeps one in this many values, so t
 
 // The values that one attribute, storage key or timer has had. Each is stored as a difference from the one before.
 class Variable {
-  constructor([node, section, name, entries]) {
-    Object.assign(this, { node, section, name, entries });
+  // `hasDicts` tells whether any value contains a dict, and `isComplete` whether every value is included in full.
+  constructor([node, section, name, entries, hasDicts, isComplete], id) {
+    Object.assign(this, { node, section, name, entries, hasDicts, isComplete, id });
     this.checkpoints = new Map([[-1, null]]);
   }
 
@@ -30,14 +31,15 @@ class Variable {
       earlier = isAssigned ? position - 1 : position,
       value = this.value(position);
     const old = isAssigned ? this.value(earlier) : value;
-    return { node: this.node, name: this.name, value, old, isAssigned, origin: this.entries[earlier]?.[0] };
+    const origin = this.entries[earlier]?.[0];
+    return { variable: this, node: this.node, name: this.name, value, old, isAssigned, origin };
   }
 }
 
 class Timeline {
   constructor(data) {
     Object.assign(this, data);
-    this.variables = data.variables.map((variable) => new Variable(variable));
+    this.variables = data.variables.map((variable, id) => new Variable(variable, id));
     this.positions = new Map(this.stops.map((stop, position) => [stop.index, position]));
     this.end = this.stops.at(-1);
     this.lastStep = this.stops.findLast((stop) => stop.number && !stop.harness) ?? this.end;
@@ -71,6 +73,12 @@ class Timeline {
       .filter((variable) => variable.section === section && nodes.includes(variable.node))
       .map((variable) => variable.at(stop.index))
       .filter(({ value, old }) => value !== null || old !== null);
+  }
+
+  // Returns the history of a variable's dict entries. It is computed on first use, because that reads every value.
+  entriesOf(variable) {
+    const isReassigned = (index) => variable.section === "attributes" && this.stop(index)?.kind === "restart";
+    return (variable.entryHistory ??= new EntryHistory(variable, isReassigned));
   }
 
   condition(node, stop) {

@@ -23,7 +23,8 @@ function withCode(text) {
 // Splits the outermost level of a repr, such as `log=[1, 2]`, into its `key` (`log=`), `head` (`[`), `items` and `tail`.
 // If the text does not end in a bracketed group, then `items` is undefined and the head is all that follows the key.
 function parseValue(text) {
-  const open = [];
+  const open = [],
+    keyStart = text[0] === "<" ? text.indexOf(">") : 0; // The colon in `<Role.LEADER: 2>` does not end a key.
   let keyEnd = 0,
     quote = "",
     starts = [],
@@ -40,7 +41,7 @@ function parseValue(text) {
       open.pop();
       if (!open.length) groupEnd = at;
     } else if (open.length === 1 && text.startsWith(", ", at)) starts.push(at + 2);
-    else if (!open.length && !keyEnd && text[0] !== "<")
+    else if (!open.length && !keyEnd && keyStart >= 0 && at >= keyStart)
       keyEnd = char === "=" ? at + 1 : text.startsWith(": ", at) ? at + 2 : 0;
   }
   const key = text.slice(0, keyEnd);
@@ -51,6 +52,16 @@ function parseValue(text) {
   return { key, head: text.slice(keyEnd, starts[0]), items: starts[0] === end ? [] : items, tail };
 }
 
+function isDictKey(key) {
+  return key.endsWith(": ");
+}
+
+// Returns the Python syntax that selects an item, given its key from `parseValue`, or else its position.
+function labelOf(key, position) {
+  if (!key) return `[${position}]`;
+  return isDictKey(key) ? `[${key.slice(0, -2)}]` : `.${key.slice(0, -1)}`;
+}
+
 // Returns the nodes that show a value. What it had in `old` is in <del> elements, and what is new is in <ins> elements.
 // Either text may be null, if the value did not exist.
 function showValue(text, old = text, depth = 0) {
@@ -59,14 +70,21 @@ function showValue(text, old = text, depth = 0) {
   const now = parseValue(text),
     before = old === text ? now : parseValue(old);
   if (now.key !== before.key) return replacement(text, old, depth);
-  const key = now.key && html("span", "key", now.key);
+  const nodes = showAfterKey(text, old, now, before, depth);
+  if (!now.key) return nodes;
+  const item = html("span", isDictKey(now.key) ? "entry" : "", html("span", "key", now.key), nodes);
+  return [Object.assign(item, { pathLabel: labelOf(now.key) })];
+}
+
+// `now` and `before` are the parsed forms of the two texts, which have the same key.
+function showAfterKey(text, old, now, before, depth) {
   const isSameGroup = now.items && before.items && now.head === before.head;
   if (isSameGroup && depth < MAX_DEPTH && (text === old || now.items.join(", ") !== before.items.join(", ")))
-    return [key, now.head, showItems(alignItems(now.items, before.items), now.head.length === 1, depth + 1), now.tail];
+    return [now.head, showItems(alignItems(now.items, before.items), now.head.length === 1, depth + 1), now.tail];
   const [value, oldValue] = [text, old].map((whole) => whole.slice(now.key.length));
-  if (value === oldValue) return [key, value];
+  if (value === oldValue) return [value];
   const isLongText = !now.items && !before.items && Math.min(value.length, oldValue.length) > LONG_TEXT;
-  return [key, isLongText ? showEdit(value, oldValue) : replacement(value, oldValue, depth)];
+  return isLongText ? showEdit(value, oldValue) : replacement(value, oldValue, depth);
 }
 
 function replacement(text, old, depth) {
@@ -131,12 +149,21 @@ function commonSubsequence(first, second) {
 // Lines do not break inside a short, unchanged item. In a collection, each long item begins a line, so a log reads as a list.
 function showItems(pairs, isCollection, depth) {
   const lastKept = pairs.findLastIndex(([text]) => text !== null);
+  let [kept, keptOld] = [0, 0];
+  // An item's position is the one that it has now, unless it was removed.
+  const positions = pairs.map(([text, old]) => {
+    const position = text === null ? keptOld : kept++;
+    if (old !== null) keptOld++;
+    return position;
+  });
   const showItem = (position) => {
     const [text, old] = pairs[position],
       length = (text ?? old).length,
       className = length > SHORT_ITEM ? isCollection && position > 0 && "long-item" : text === old && "short-item",
       comma = position < lastKept && text !== null ? ", " : position < pairs.length - 1 && html("del", "comma", ", ");
-    return [html("span", className, showValue(text, old, depth)), comma];
+    const item = html("span", className, showValue(text, old, depth));
+    if (!parseValue(text ?? old).key) item.pathLabel = labelOf("", positions[position]);
+    return [item, comma];
   };
   const nodes = [];
   for (let start = 0, end = 0; start < pairs.length; start = end) {

@@ -92,6 +92,36 @@ def test_random_numbers_the_clock_and_storage_are_the_same_in_a_sandbox(pool: An
     assert run_scenario(pool("lab12", Dice)["Dice"]) == run_scenario(Dice)
 
 
+class Tally:
+    def __init__(self, size: int) -> None:
+        self.counts = [0] * size
+
+
+class Teller(Member):
+    """A node whose state is in helper objects, one of which is too large for the judge to show in full."""
+
+    def start(self) -> None:
+        self.small = {"n2": Tally(1)}
+        self.large = Tally(2_000)
+
+    @on(RequestVote)
+    def count(self, _: RequestVote, sender: str) -> None:
+        self.small["n2"].counts[0] += 1
+        self.large.counts[1_000] += 1
+        self.send(sender, Vote(1, True))
+
+
+Tally.__module__ = Teller.__module__ = "__main__"
+
+
+def test_a_change_inside_a_helper_object_is_recorded_in_a_sandbox(pool: Any) -> None:
+    with Simulation(pool("lab12", Teller)["Teller"], n=1, watch=True) as world:
+        world.call("n1", RequestVote(1, 1, 1))
+    changes = [event.body for event in world.trace if event.kind == "change"][-1]
+    assert changes["small"] == ["{'n2': Tally(counts=[0])}", "{'n2': Tally(counts=[1])}"]
+    assert "large" in changes
+
+
 class Metronome(Member):
     """A node that uses `start` as its timer handler."""
 

@@ -1,7 +1,9 @@
 """A saved debugger in a real browser without a network."""
 
 import re
+from collections import Counter, defaultdict
 from dataclasses import replace
+from enum import Enum
 from random import Random
 
 import pytest
@@ -9,9 +11,10 @@ from debugger_samples import chatter, eventful_run
 from playwright.sync_api import expect
 
 from autograder.mutants.counterexamples import load_cases, property_of_line, solution
-from ds101 import Message, Node, Simulation, on
+from ds101 import Message, Node, Simulation, Timer, on
 from ds101.debugger import Debugger, Lead, record
 from ds101.debugger.page import WEB
+from ds101.debugger.payload import Detail
 from ds101.labs.stages.replay import parse_replay
 
 pytestmark = pytest.mark.browser
@@ -61,7 +64,7 @@ def attribute(page, name):
 
 def test_it_opens_at_the_first_lead_with_its_code_messages_output_and_changes(shelf):
     assert (number(shelf), title(shelf)) == (5, "n1 receives Add from ada")
-    assert shelf.locator(".callout").all_text_contents() == ["Lead AIt loses a copy."]
+    assert shelf.locator(".reason").all_text_contents() == ["Lead AIt loses a copy."]
     assert section(shelf, "Received").locator(".value").text_content() == "Add(item='jam')"
     executed = [text.strip() for text in shelf.locator("mark .source").all_text_contents()]
     assert executed[:2] == ['if add.item == "bomb":', "self.items.append(add.item)"]
@@ -100,10 +103,9 @@ def test_keys_step_through_all_events_or_those_of_one_node(shelf):
     assert shelf.locator(".callout").all_text_contents()[0] == "ExceptionValueError: a bomb"
     assert walk("Shift+ArrowLeft", 3) == ["n2 receives Copy from n1", "n2 starts", "n2 starts"]
     assert walk("End", 1) == ["The run ends"]
-    assert "The shelves differ." in shelf.locator(".callout").text_content()
     assert shelf.locator(".comparison").first.locator(".value").all_text_contents() == ["['tea', 'jam']", "['tea']"]
     shelf.get_by_role("button", name="B step 4").click()
-    assert "It stores nothing." in shelf.locator(".callout").text_content()
+    assert "It stores nothing." in shelf.locator(".reason").text_content()
 
 
 def test_the_panes_follow_the_slider_and_playback(shelf):
@@ -111,6 +113,143 @@ def test_the_panes_follow_the_slider_and_playback(shelf):
     assert title(shelf) == "Client ada calls Add"  # This is the last event at time 0.
     shelf.get_by_role("button", name="Play").click()
     expect(shelf.locator(".step-title strong")).to_contain_text("receives")
+
+
+def test_only_a_saved_page_shows_the_headline(shelf, offline_page):
+    expect(shelf.get_by_text("The shelves differ.")).to_be_visible()
+    page = offline_page(Debugger(eventful_run(), headline="The shelves differ.").html())
+    page.wait_for_function(PANEL)
+    page.locator(".frame").press("End")
+    assert page.get_by_text("The shelves differ.").count() == 0
+
+
+class Tick(Timer):
+    count: int
+
+
+class Role(Enum):
+    LEADER, FOLLOWER = 1, 2
+
+
+class Peer:
+    def __init__(self):
+        self.acked = {"a": 0, "b": 0}
+
+
+def ticking(start, edits, ticks):
+    """Return a recording in which step 1 calls `start`, and step `n` calls `edits[n]` if there is one."""
+
+    class Ticker(Node):
+        def start(self):
+            start(self)
+            self.set_timer(Tick(2), after=0.01)
+
+        @on(Tick)
+        def tick(self, tick):
+            if tick.count in edits:
+                edits[tick.count](self)
+            if tick.count < ticks:
+                self.set_timer(Tick(tick.count + 1), after=0.01)
+
+    def run():
+        with Simulation(Ticker, n=1, seed=1) as world:
+            world.wait(ticks)
+            return world.trace
+
+    return record(run)
+
+
+@pytest.fixture
+def tables(opened):
+    """Open the last step of a run in which each step changes another entry."""
+
+    def start(node):
+        node.odd = {Role.LEADER: 0, Role.FOLLOWER: 0, (1, "a, b: c"): 0, 7: 0, "7": 0, "gone": 0}
+        node.nested = defaultdict(Counter, x=Counter(p=1, q=1), y=Counter(p=1))
+        node.known = [Peer(), Peer()]
+        node.storage["votes"] = {1: "n1", 2: "n1"}
+
+    edits = {
+        2: lambda node: node.odd.update({Role.LEADER: 2}),
+        3: lambda node: node.odd.update({(1, "a, b: c"): 3}),
+        4: lambda node: node.odd.update({7: 4}),
+        5: lambda node: node.odd.pop("gone"),
+        6: lambda node: node.nested["x"].update(p=5),
+        7: lambda node: node.nested.pop("y"),
+        8: lambda node: node.known[1].acked.update(a=8),
+        9: lambda node: node.known[0].acked.update(a=9),
+        10: lambda node: node.storage.update(votes={1: "n2", 2: "n1"}),
+        11: lambda node: node.storage.update(votes={1: "n2", 2: "n3"}),
+        12: lambda node: node.odd.update({7: 12, "new": 12}),
+    }
+    return opened(Debugger(ticking(start, edits, 12)))
+
+
+def test_a_click_on_a_dict_entry_goes_to_its_last_change(tables):
+    def target(text):
+        tables.locator(".entry").filter(has_text=re.compile(f"^{re.escape(text)}$")).locator(".key").first.click()
+        reached = number(tables)
+        tables.keyboard.press("Backspace")
+        return reached
+
+    targets = {
+        "<Role.LEADER: 1>: 2": 2,
+        "<Role.FOLLOWER: 2>: 0": 1,
+        "(1, 'a, b: c'): 3": 3,
+        "7: 412": 4,  # This step changes the entry from 4 to 12, so the click goes to the change before.
+        "'7': 0": 1,
+        "'p': 6": 6,
+        "'q': 1": 1,
+        "'x': {'p': 6, 'q': 1}": 6,
+        "'a': 8": 8,
+        "'a': 9": 9,
+        "1: 'n2'": 10,
+    }
+    assert {text: target(text) for text in targets} == targets
+    assert target("'new': 12") == 12
+    assert tables.locator(".entry-row").all_text_contents() == ["['new'] = 12added in this step"]
+
+
+@pytest.mark.parametrize(("name", "key", "step"), [("odd", "gone", 5), ("nested", "['y']['p']", 7)])
+def test_the_keyboard_reaches_the_step_that_removed_an_entry(tables, name, key, step):
+    tables.get_by_role("button", name=f"Entries of {name}").press("Enter")
+    tables.keyboard.type(f"{key}x")
+    assert "no such entry" in tables.locator(".entries").text_content()
+    tables.keyboard.press("Backspace")
+    assert tables.locator(".entry-row .link").all_text_contents() == [f"removed in step {step}"]
+    tables.keyboard.press("Enter")
+    assert number(tables) == step
+    tables.keyboard.press("Backspace")
+    assert number(tables) == 12
+
+
+@pytest.mark.parametrize("max_text", [2_000, 100])
+def test_an_entry_in_the_middle_of_a_huge_dict_is_found_or_said_to_be_unavailable(opened, monkeypatch, max_text):
+    monkeypatch.setattr("ds101.debugger.page.DETAILS", [Detail(None, max_text)])
+    edits = {2: lambda node: node.table.update({500: 1}), 3: lambda node: node.table.update({501: 1})}
+    page = opened(Debugger(ticking(lambda node: setattr(node, "table", dict.fromkeys(range(1_000), 0)), edits, 4)))
+    page.get_by_role("button", name="Entries of table").click()
+    if max_text == 100:
+        assert "too large" in page.locator(".entries").text_content()
+    else:
+        page.keyboard.type("500")
+        page.locator(".entry-row").click()
+        assert number(page) == 2
+
+
+def test_the_first_leads_code_is_near_the_top_even_in_a_long_handler(opened):
+    recording = eventful_run()
+    step = recording.steps[4]
+    functions = tuple(function._replace(first=1) for function in step.functions)
+    # The lines that did not run would be folded, so the listing is made long by repeating other functions.
+    step = replace(step, functions=(*recording.steps[0].functions * 6, *functions))
+    recording = replace(recording, steps=(*recording.steps[:4], step, *recording.steps[5:]))
+    page = opened(Debugger(recording, [Lead(label, step, "This is a reason. " * 10) for label in "ABC"]))
+    page.set_viewport_size({"width": 1_030, "height": 900})
+    top = page.locator(".frame").bounding_box()["y"]
+    for line in (page.locator("mark").first, page.locator("mark").last, page.locator(".changed").last):
+        expect(line).to_be_in_viewport(ratio=0.9)
+        assert line.bounding_box()["y"] - top < 480
 
 
 def test_the_users_text_stays_text(opened):
@@ -145,7 +284,16 @@ def test_the_users_text_stays_text(opened):
     sources = {file: source._replace(label=text) for file, source in recording.sources.items()}
     leads = [Lead("<i>", recording.steps[-1], text)]
     page = opened(Debugger(replace(recording, sources=sources), leads, headline=text))
-    for selector in (".callout.lead", ".callout.bad", ".printed", ".logged", ".file", ".name", ".variable .value"):
+    for selector in (
+        "body > p",
+        ".reason",
+        ".callout.bad",
+        ".printed",
+        ".logged",
+        ".file",
+        ".name",
+        ".variable .value",
+    ):
         assert MARKUP in page.locator(selector).first.text_content(), selector
     assert "# </script><b>" in page.locator("mark").first.text_content()
     assert page.locator(".debugger :is(img, script, i)").count() == 0
