@@ -14,7 +14,7 @@ from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 
 from ds101.debugger.line_tracer import LAB_PACKAGE, is_own_code
-from ds101.model.node import Node, attributes_of
+from ds101.model.node import Node, attributes_of, handler_for
 from ds101.model.stable_text import members_of
 
 SHOWN_AS = "__ds101_shown_as__"
@@ -60,6 +60,15 @@ def shown_storage(node: Node) -> dict[str, Any]:
     """Return the entries of a node's storage that a student sees."""
     owners = ownership_of(type(node))
     return _without(node.storage, node.storage if owners.is_harness else owners.hidden_keys, owners.shown_as)
+
+
+def is_handled_publicly(cls: type[Node], event: type) -> bool:
+    """Return whether a student's node has a handler for an event type, other than a private one of the lab's."""
+    name = handler_for(cls, event)
+    if name is None or ownership_of(cls).is_harness:
+        return False
+    handler = getattr(cls, name)
+    return not (name.startswith("_") and isinstance(handler, FunctionType) and _is_lab_method(handler))
 
 
 def _without(values: Mapping[str, Any], hidden: Iterable[str], shown_as: Mapping[str, str]) -> dict[str, Any]:

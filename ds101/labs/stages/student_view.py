@@ -1,8 +1,8 @@
 """Keep the harness's names out of a run that a student sees.
 
-A lab's message or timer is internal unless the lab's package exports it or the student's nodes use it. A class can
-choose its label and its visible fields, as in `__ds101_shown_as__ = ("heartbeat", "ready")`. It is then internal even
-if it is exported.
+A lab's message or timer is internal if the student's code does not use it and the lab's package does not export it. So
+is a timer that only harness nodes or the private methods of a base class handle. A class can choose its label and its
+visible fields, as in `__ds101_shown_as__ = ("heartbeat", "ready")`, which also makes it internal.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ds101.debugger.recording import Recording
-from ds101.debugger.student_state import SHOWN_AS, ownership_of, shown_part
+from ds101.debugger.student_state import SHOWN_AS, is_handled_publicly, ownership_of, shown_part
 from ds101.debugger.type_labels import Label, Labels, relabeled, relabeled_recording
 from ds101.labs.name_clashes import event_types_of
 from ds101.model.messages import Timer
@@ -34,11 +34,15 @@ def labels_for(lab: str, classes: NodeClasses) -> Labels:
         name = kind.__name__
         if name in mentioned:
             continue
+        is_exported = name in exported and not name.startswith("_")
         if SHOWN_AS in vars(kind):
             text, *fields = vars(kind)[SHOWN_AS]
             labels[name] = Label(text, tuple(fields))
-        elif name not in exported or name.startswith("_"):
-            labels[name] = INTERNAL_TIMER if issubclass(kind, Timer) else INTERNAL_MESSAGE
+        elif issubclass(kind, Timer):
+            if not is_exported or not any(is_handled_publicly(cls, kind) for cls in classes.values()):
+                labels[name] = INTERNAL_TIMER
+        elif not is_exported:
+            labels[name] = INTERNAL_MESSAGE
     return labels
 
 
@@ -62,5 +66,15 @@ def _visible_events(trace: Trace, classes: NodeClasses) -> Iterator[Event]:
         if event.kind == "change" and event.node in classes:
             if changes := shown_part(classes[event.node], event.body):
                 yield replace(event, body=changes, detail=format_changes(changes))
+        elif event.kind == "crash" and event.node in classes:
+            yield _without_hidden_keys(event, classes[event.node])
         elif event.kind not in ("set", "cancel") or event.type != INTERNAL_TIMER.text:
             yield event
+
+
+def _without_hidden_keys(crash: Event, cls: type[Node]) -> Event:
+    """Remove a lab's storage key from a crash point, which quotes the key that was just stored."""
+    detail = crash.detail
+    for key in ownership_of(cls).hidden_keys:
+        detail = detail.replace(repr(key), "internal state")
+    return replace(crash, detail=detail)
