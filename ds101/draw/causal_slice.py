@@ -7,11 +7,13 @@ happens-before relation (1978). Faults take priority over other dependencies, be
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
 
 from ds101.draw.diagram import Step
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item
 from ds101.draw.text_format import counted
+from ds101.event import Event, Events
 
 FAULTS = ("crash", "restart", "pause", "resume", "partition", "heal")
 MAX_FAULTS = 4
@@ -47,6 +49,34 @@ def causal_slice(
             chosen |= extended
     kept = {index for index, item in enumerate(items) if isinstance(item, Step) and item.head.id in pinned}
     return list(_with_gaps(items, kept | (chosen or {len(items) - 1}), size))
+
+
+def with_step_counts(items: Sequence[Item], trace: Events) -> list[Item]:
+    """Make each gap count the step numbers that it skips, including those of steps that a filter removed."""
+    numbers = trace.step_numbers
+    reached: dict[str, int] = {}  # The number of the latest step at each event.
+    latest = 0
+    for event in trace.whole.events:
+        latest = reached[event.id] = numbers.get(event.id, latest)
+    folded = {numbers.get(step.head.id) for item in items if isinstance(item, Fold) for step in item.hidden}
+    counted_items = list(items)
+    for index, gap in enumerate(items):
+        if not isinstance(gap, Gap) or not gap.steps:
+            continue
+        before = _first_event(items[:index][::-1])
+        after = _first_event(items[index + 1 :])
+        low = reached.get(before.id, 0) if before else 0
+        high = reached.get((after or gap.steps[-1].head).id, 0)
+        listed = numbers.get(after.id) if after else None
+        skipped = len(set(range(low + 1, high + 1)) - folded - {listed})
+        adjective = "earlier" if before is None else "more" if after else "later"
+        noun = f"{adjective} step" if skipped else f"{adjective} event"
+        counted_items[index] = replace(gap, description=counted(skipped or len(gap.steps), noun))
+    return counted_items
+
+
+def _first_event(items: Sequence[Item]) -> Event | None:
+    return next((_steps_of(item)[0].head for item in items if not isinstance(item, Gap)), None)
 
 
 def _measuring_once(size: Size) -> Size:

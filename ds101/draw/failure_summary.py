@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 
 from ds101.draw.build_diagram import diagram_model
-from ds101.draw.causal_slice import causal_slice
+from ds101.draw.causal_slice import causal_slice, with_step_counts
 from ds101.draw.diagram import DiagramModel
 from ds101.draw.picture import Draw, Picture
 from ds101.draw.row import SUMMARY, Row
@@ -53,6 +53,7 @@ def steps_of(trace: Events, at_most: int | None = None, *, pinned: Mapping[str, 
         items = select(model, pinned=kept).items
         limit = MAX_LINES if at_most is None else at_most
         items = causal_slice(items, limit, lambda item: len(_lines([item], model)), kept)
+        items = with_step_counts(items, trace)
     lines = _tidied(_lines(items, model), model)
     return tuple(_rows(lines, trace, pinned))
 

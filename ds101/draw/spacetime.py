@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from ds101.draw.alt_text import alt_text, default_title
 from ds101.draw.arrows import Arrow, build_arrows, clearance_by_row
 from ds101.draw.build_diagram import diagram_model
-from ds101.draw.causal_slice import causal_slice
+from ds101.draw.causal_slice import causal_slice, with_step_counts
 from ds101.draw.collision import SlantedBox
 from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.label_placement import UNREADABLE, Label, place_labels
@@ -133,7 +133,7 @@ def arrange(
     bound = None if ending else at_most
     selection = select(model, first=first, last=last, after=after, before=before, folded=fold, at_most=bound)
     if ending and at_most is not None:
-        selection.items = causal_slice(selection.items, at_most)
+        selection.items = with_step_counts(causal_slice(selection.items, at_most), trace)
     shown = {item for item in selection.items if isinstance(item, Step)}
     message_paths = [
         message_path for message_path in model.message_paths if message_path.tail in shown or message_path.head in shown

@@ -166,6 +166,11 @@ def test_the_step_that_sent_the_last_message_is_listed_even_if_an_excerpt_omits_
         assert (numbers(rows)[0], numbers(rows)[-1]) == (1, 42)
 
 
+def test_a_gap_counts_the_numbers_that_it_skips():
+    rows = steps_of(run_with_late_message().filter(after=20.0), at_most=4)
+    assert rows[0] == f"… {numbers(rows)[0] - 1} earlier steps …"
+
+
 def test_a_labs_filter_does_not_abridge_a_short_run():
     assert numbers(steps_with_sender(beats(2.5).filter(kinds=["send", "deliver"]))) == list(range(1, 11))
 
