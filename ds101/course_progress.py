@@ -15,8 +15,10 @@ from typing import Any
 
 from ds101.course_map import course_map
 from ds101.errors import Mistake
+from ds101.labs.results import POINTS_KEY
 from ds101.labs.specification import find_lab
 
+# Reports from releases up to 0.18 have no metadata, so their points are read from their text.
 REPORT_HEADER = re.compile(r"^(lab\d\d): \d+ of \d+ points", re.M)
 PROPERTY_LINE = re.compile(r"^  \S (.+?)  \((?:(\d+)/\d+|to do)\)$", re.M)
 TITLE = re.compile(r"^# (?:.*? · )?(.*)", re.M)
@@ -133,13 +135,25 @@ def _lab(path: Path) -> Part:
     cells = _cells(path)
     earned: dict[str, int] = {}
     for cell in sorted(cells, key=lambda cell: cell.get("execution_count") or 0):
-        for output in _plain_outputs(cell):
-            if name in REPORT_HEADER.findall(output):
-                earned |= {
-                    titles.get(label, label): int(points or 0) for label, points in PROPERTY_LINE.findall(output)
-                }
+        earned |= _saved_points(cell, name) or _printed_points(cell, name, titles)
     total = sum(prop.points for prop in properties)
     return Part(name, _title(cells), min(sum(earned.values()), total), total, "points")
+
+
+def _saved_points(cell: Cell, lab: str) -> dict[str, int]:
+    earned: dict[str, int] = {}
+    for output in cell.get("outputs", ()):
+        earned |= output.get("metadata", {}).get(POINTS_KEY, {}).get(lab, {})
+    return earned
+
+
+def _printed_points(cell: Cell, lab: str, titles: dict[str, str]) -> dict[str, int]:
+    earned = {}
+    for output in _plain_outputs(cell):
+        if lab in REPORT_HEADER.findall(output):
+            for label, points in PROPERTY_LINE.findall(output):
+                earned[titles.get(label, label)] = int(points or 0)
+    return earned
 
 
 def _plain_outputs(cell: Cell) -> Iterator[str]:

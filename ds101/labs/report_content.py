@@ -205,7 +205,7 @@ class ReportContent(Results):
             return "to do"
         if self.outcome:
             return self.outcome.value
-        return f"{prop.points if finding.verdict is Verdict.HOLDS else 0}/{prop.points}"
+        return f"{self.points_by_title[prop.title]}/{prop.points}"
 
     def calls(self, prop: Property) -> Calls:
         """Return the ways to check a property's parts again."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from ds101.console import printable
@@ -13,6 +13,7 @@ from ds101.host import Display, notebook_display
 from ds101.labs import report_html, report_text
 from ds101.labs.check_interrupts import AFTER_THE_CHECK, interrupt_shown_as
 from ds101.labs.report import Report
+from ds101.labs.results import POINTS_KEY
 from ds101.labs.specification import Property
 from ds101.processes.progress import redirect_progress
 
@@ -99,6 +100,10 @@ class _Output:
 
     html: str = ""
     text: str = ""
+    metadata: dict[str, Any] = field(default_factory=dict)
+
+    def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, Any], dict[str, Any]]:
+        return {}, self.metadata
 
     def _repr_html_(self) -> str:
         return self.html
@@ -131,12 +136,13 @@ class _Notebook:
 
     def show_complete(self, report: Report) -> None:
         debugger = report.debugger
+        metadata = {} if report.replayed else {POINTS_KEY: {report.lab.name: report.points_by_title}}
         if debugger and debugger.recording.steps and not report.verbose:
-            self._update(_Output(report_html.above_debugger(report), report.text()))
+            self._update(_Output(report_html.above_debugger(report), report.text(), metadata))
             self._display(debugger)
             self._display(_Output(report_html.below_debugger(report)))
             return
-        self._update(report)
+        self._update(_Output(report_html.without_debugger(report), report.text(), metadata))
         if debugger and report.verbose:
             self._display(debugger)
 
@@ -145,12 +151,11 @@ class _Notebook:
             self._update(_Output())
 
     def _show_in_progress(self, report: Report) -> None:
-        if report.can_be_debugged and not (report.verbose or report.mistake):
-            self._update(_Output(report_html.awaiting_debugger(report), report.text()))
-        else:
-            self._update(report)
+        expects_debugger = report.can_be_debugged and not (report.verbose or report.mistake)
+        layout = report_html.awaiting_debugger if expects_debugger else report_html.without_debugger
+        self._update(_Output(layout(report), report.text()))
 
-    def _update(self, output: Report | _Output) -> None:
+    def _update(self, output: _Output) -> None:
         if self._handle is None:
             self._handle = self._display(output, display_id=True)
         else:
@@ -196,7 +201,7 @@ class _Terminal:
         if report.from_saved:
             self._print([f"{report.lab.name}: {name} is still broken."])
             self._progress.start()
-        elif not self._progress.disable:
+        if not self._progress.disable:
             line = f"{name}: {report.findings[report.first].headline}"
             self._progress.console.print(line, markup=False, highlight=False)
 

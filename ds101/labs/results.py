@@ -10,6 +10,8 @@ from ds101.labs.replay_outcome import ReplayOutcome, outcome_of
 from ds101.labs.specification import Lab, Parts, Property
 from ds101.verdict import Verdict
 
+POINTS_KEY = "ds101_points"  # A saved output has the points of each property under this key of its metadata.
+
 
 @dataclass(frozen=True)
 class Results:
@@ -56,7 +58,12 @@ class Results:
     @property
     def points(self) -> int:
         """The total points of the properties that hold."""
-        return sum(prop.points for prop in self.asked if self.verdict_of(prop) is Verdict.HOLDS)
+        return sum(self.points_by_title.values())
+
+    @property
+    def points_by_title(self) -> dict[str, int]:
+        """The points that each selected property has earned."""
+        return {prop.title: prop.points if self.verdict_of(prop) is Verdict.HOLDS else 0 for prop in self.asked}
 
     @property
     def max_points(self) -> int:

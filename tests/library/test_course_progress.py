@@ -9,6 +9,7 @@ from paths import ROOT
 
 import ds101.start
 from ds101.course_progress import progress, summary_line
+from ds101.labs.results import POINTS_KEY
 from ds101.labs.specification import find_lab
 
 FIRST, SECOND, *_ = find_lab("lab01").properties
@@ -45,6 +46,14 @@ def test_chapter_progress_counts_executed_cells_and_lab_progress_counts_points(f
     assert not broken.is_done
     assert (lab.title, lab.achieved, lab.unit) == ("Framing", FIRST.points + SECOND.points, "points")
     assert summary_line([first, second, broken]) == "Completed so far: 00."
+
+
+def test_the_points_in_the_metadata_of_a_report_count_although_its_text_has_no_score(tmp_path):
+    output = {"data": {"text/plain": "A plain mistake."}, "metadata": {POINTS_KEY: {"lab01": {FIRST.title: 1}}}}
+    path = tmp_path / "labs/lab01-framing/lab01-framing.ipynb"
+    path.parent.mkdir(parents=True)
+    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": "1", "outputs": [output]}]}))
+    assert progress(tmp_path, "course")[-1].achieved == 1
 
 
 def test_the_summary_is_empty_if_nothing_is_completed(folder):

@@ -29,7 +29,7 @@ def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
     assert not check_file("lab01", path, "frame format", Effort())
     assert (tmp_path / FOLDER).is_dir()
     capsys.readouterr()
-    assert not check_file("lab01", path, "frame format", Effort())
+    assert not check_file("lab01", path, "frame format", Effort(), verbose=True)
     output = capsys.readouterr().out
     assert output.startswith("lab01: frame format is still broken.")
     (command,) = re.findall(r"Replay:  (.*)", output)
@@ -58,4 +58,4 @@ def test_a_saved_failure_of_a_later_task_does_not_wait_for_the_earlier_tasks(tmp
     monkeypatch.setattr("ds101.labs.stages.trial_runner.TrialRunner.search", interrupt)
     with pytest.raises(KeyboardInterrupt):
         check_file("lab02", path, "", effort)
-    assert "Replay:  ds101 check lab02" in capsys.readouterr().out
+    assert re.fullmatch(r"lab02: .+ is still broken\.\n", capsys.readouterr().out)

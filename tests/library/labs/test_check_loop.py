@@ -149,14 +149,14 @@ def steps_in(text):
 
 def test_an_unfixed_bug_is_shown_again_without_shrinking(capsys, monkeypatch):
     assert unique(Forgetful) == 3
-    assert unique(Forgetful, seed=2) == 0
+    assert unique(Forgetful, seed=2, verbose=True) == 0
     first = capsys.readouterr().out
     monkeypatch.setattr("ds101.labs.stages.simulation.SimulatedFailure.explain", None)
-    assert unique(Forgetful) == 0
+    assert unique(Forgetful, verbose=True) == 0
     again = capsys.readouterr().out
     assert "saved counterexample from an earlier check" in again
     assert steps_in(again) == steps_in(first) != []
-    assert again.index("Replay:") < again.index("lab97: 0 of 3 points")
+    assert again.index("unique is still broken.") < again.index("lab97: 0 of 3 points")
 
 
 def test_a_fix_deletes_the_counterexample_only_after_the_normal_trials(folder):

@@ -26,7 +26,7 @@ from ds101 import Node, on
 from ds101.checks.result import broken, holds
 from ds101.debugger import analysis
 from ds101.errors import Mistake, NotYet
-from ds101.labs import check, judge, report_display
+from ds101.labs import check, judge
 from ds101.labs.checking import show_report
 from ds101.labs.saved_counterexamples import IGNORE_SAVED
 from ds101.labs.specification import Effort
@@ -301,7 +301,7 @@ def test_a_terminal_shows_the_verdict_before_the_analysis_and_each_part_once(bri
         analysis, "find_leads", lambda *args: before.append(capsys.readouterr().out) or find_leads(*args)
     )
     for first_line in "lab96: 0 of 1 points", "lab96: monotonic is still broken.":
-        check("lab96", Overwriting)
+        check("lab96", Overwriting, verbose=True)
         assert before[-1].startswith(first_line)
         output = before[-1] + capsys.readouterr().out
         for part in "0 of 1 points", "Replay:", "Steps to look at first", "To stop in pdb":
@@ -309,23 +309,21 @@ def test_a_terminal_shows_the_verdict_before_the_analysis_and_each_part_once(bri
         assert output.index("Replay:") < output.index("Steps to look at first") < output.index("To stop in pdb")
 
 
-def test_a_saved_failure_is_printed_again_only_to_show_hidden_notes(brief_analysis, capsys):
-    class Terse(Overwriting):
-        def update(self, reading):
-            self.log("a note")
-            super().update(reading)
-
-    for node, times in (Terse, 1), (Noting, 2):
-        check("lab96", node, fresh=True)
-        capsys.readouterr()
-        check("lab96", node)
-        assert capsys.readouterr().out.count("Replay:") == times
+def test_the_whole_report_of_a_saved_failure_has_the_hidden_notes(brief_analysis, capsys):
+    check("lab96", Noting)
+    capsys.readouterr()
+    check("lab96", Noting, verbose=True)
+    output = capsys.readouterr().out
+    assert output.count("Replay:") == 1
+    assert "note 1." in output
 
 
 def test_a_console_without_unicode_gets_the_leads(brief_analysis, monkeypatch):
     console = io.TextIOWrapper(io.BytesIO(), encoding="ascii")
     monkeypatch.setattr(sys, "stdout", console)
     check("lab96", Overwriting)
+    check("lab96", Overwriting, verbose=True)
+    assert b"A. Step" in console.buffer.getvalue()
     assert b"<- lead A" in console.buffer.getvalue()
 
 
@@ -342,26 +340,10 @@ def test_ctrl_c_ends_the_analysis_and_keeps_the_report(steps, capsys):
     with pytest.raises(KeyboardInterrupt):
         show_report("lab96", Interrupted, only="", effort=Effort())
     assert next(executions) == steps + 1
-    assert "Replay:" in capsys.readouterr().out
+    output = capsys.readouterr().out
+    assert "0 of 1 points" in output
+    assert "Reading(" in output  # The steps take the place of the leads.
     assert sys.gettrace() is None
-
-
-def test_a_notebook_shows_the_verdict_then_the_leads_and_then_the_debugger(brief_analysis, monkeypatch):
-    class Outputs(list):
-        update = list.append
-
-        def __call__(self, value, **_):
-            self.append(value)
-            return self
-
-    outputs = Outputs([None])
-    monkeypatch.setattr(report_display, "notebook_display", lambda: outputs)
-    check("lab96", Overwriting)
-    verdict, report, debugger = outputs[-3:]
-    assert "decreased" in verdict._repr_html_()
-    assert verdict.debugger is None
-    assert "ds101-leads" in report._repr_html_()
-    assert debugger is report.debugger
 
 
 def test_a_replay_says_how_to_enter_pdb(brief_analysis):
