@@ -43,7 +43,17 @@ REPLAYS = [
 RECOVERY = "n1        ✗ crashed: SIGKILL during Request; restarts   charges {} → {'A': 1}"
 CORRECTED_STEPS = {f"{RECOVERY}   ← forgotten": RECOVERY}
 MISSING_END = re.compile(r" +\((send not in trace|delivery not in trace|still on its way)\)|, send not in trace")
+# Earlier releases showed these attributes of the harness nodes in lab04, lab05 and lab09.
+HARNESS_CHANGES = re.compile(r" (n\d: )?(queue|shown|waiting|requests)\b.*")
+RELABELED = {"Say(": "say(", "ViewUpdate(incarnation=1, ": "announcement("}  # Messages of the harness.
 RENAMED = "If it was renamed or moved, add its old name to ds101/former_names.py."
+
+
+def corrected(step: str) -> str:
+    """Return a recorded row in today's words."""
+    for former, label in RELABELED.items():
+        step = step.replace(former, label)
+    return CORRECTED_STEPS.get(step, step)
 
 
 def events_in(steps: Iterable[str]) -> list[str]:
@@ -157,7 +167,7 @@ def test_a_seed_still_produces_the_same_run(release):
 def test_a_replay_line_still_produces_the_same_steps(release, saved):
     parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
-    recorded = [CORRECTED_STEPS.get(step, step) for step in saved["steps"]]
+    recorded = [corrected(step) for step in saved["steps"]]
     if finding.trace is None:
         assert list(finding.steps) == recorded
     else:
@@ -165,7 +175,8 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
         everything = dict.fromkeys((event.id for event in finding.trace), "")
         rows = iter(events_in(steps_of(finding.trace, pinned=everything)))
         for event in events_in(recorded):
-            assert any(is_same_row(event, row) for row in rows), event
+            forms = {event, HARNESS_CHANGES.sub("", event)}
+            assert any(is_same_row(form, row) for row in rows for form in forms), event
     if "verdict" in saved:
         assert finding.verdict.name == saved["verdict"]
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from ds101.draw import steps_of
 from ds101.draw.failure_summary import SHORT_RUN, final_steps, last_step
-from ds101.model.messages import Message, Timer
 from ds101.trace import Trace
 
 if TYPE_CHECKING:
@@ -15,7 +14,6 @@ if TYPE_CHECKING:
 
 # A solution that logs in every handler would otherwise fill megabytes. The debugger has the earlier notes too.
 MAX_NOTED_STEPS = 300
-PRIVATE_PACKAGES = frozenset({"harness", "stages"})  # A lab's text does not introduce the types that these define.
 
 
 def steps_with_sender(shown: Trace) -> tuple[str, ...]:
@@ -39,7 +37,7 @@ def steps_with_notes(shown: Trace) -> tuple[str, ...]:
 
 def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str]) -> tuple[str, ...]:
     """Summarize a filtered trace after putting steps back. Only the pinned ones bring their state changes and notes."""
-    triggers = {*pinned, *_essential_steps(shown)}
+    triggers = {*pinned, *final_steps(shown), *_steps_of_short_run(shown)}
     sends = {event.cause for event in whole if event.id in triggers and event.kind == "deliver"}
     kept = {event.id: event for event in shown}  # A filter may have modified the events that it kept.
     for event in whole:
@@ -51,23 +49,7 @@ def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str]) -> tuple[str, 
     return steps_of(whole.with_events(events, [node for node in whole.nodes if node in lanes]), pinned=pinned)
 
 
-def _essential_steps(shown: Trace) -> list[str]:
-    """Return the triggers of a run's final steps, and of all its steps if it is short.
-
-    The private messages and timers of a harness mean nothing to the student, so a filter may still hide those.
-    """
-    essential = final_steps(shown)
-    if (end := last_step(shown)) <= SHORT_RUN:
-        essential |= {trigger for trigger, number in shown.step_numbers.items() if number <= end}
-    private = {kind.__name__ for base in (Message, Timer) for kind in _subclasses(base) if _is_private(kind)}
-    return [event.id for event in shown.whole if event.id in essential and event.type not in private]
-
-
-def _subclasses(base: type) -> Iterator[type]:
-    for subclass in base.__subclasses__():
-        yield subclass
-        yield from _subclasses(subclass)
-
-
-def _is_private(kind: type) -> bool:
-    return not PRIVATE_PACKAGES.isdisjoint(kind.__module__.split("."))
+def _steps_of_short_run(shown: Trace) -> list[str]:
+    """Return the triggers of all steps up to the last one shown, unless the run is too long to be listed in full."""
+    end = last_step(shown)
+    return [trigger for trigger, number in shown.step_numbers.items() if number <= end] if end <= SHORT_RUN else []
