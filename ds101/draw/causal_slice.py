@@ -51,13 +51,21 @@ def causal_slice(
     return list(_with_gaps(items, kept | (chosen or {len(items) - 1}), size))
 
 
+def steps_reached(trace: Events) -> dict[str, int]:
+    """Return the number of the latest step at each event of the whole run, by the event's ID."""
+    numbers = trace.step_numbers
+    reached = {}
+    latest = 0
+    for event in trace.whole.events:
+        latest = numbers.get(event.id, latest)
+        reached[event.id] = latest
+    return reached
+
+
 def with_step_counts(items: Sequence[Item], trace: Events) -> list[Item]:
     """Make each gap count the step numbers that it skips, including those of steps that a filter removed."""
     numbers = trace.step_numbers
-    reached: dict[str, int] = {}  # The number of the latest step at each event.
-    latest = 0
-    for event in trace.whole.events:
-        latest = reached[event.id] = numbers.get(event.id, latest)
+    reached = steps_reached(trace)
     folded = {numbers.get(step.head.id) for item in items if isinstance(item, Fold) for step in item.hidden}
     counted_items = list(items)
     for index, gap in enumerate(items):

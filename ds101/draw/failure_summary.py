@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 
 from ds101.draw.build_diagram import diagram_model
-from ds101.draw.causal_slice import causal_slice, with_step_counts
+from ds101.draw.causal_slice import causal_slice, steps_reached, with_step_counts
 from ds101.draw.diagram import DiagramModel
 from ds101.draw.picture import Draw, Picture
 from ds101.draw.row import SUMMARY, Row
@@ -59,9 +59,9 @@ def steps_of(trace: Events, at_most: int | None = None, *, pinned: Mapping[str, 
 
 
 def last_step(trace: Events) -> int:
-    """Return the number of the last step in a trace, which is the length of the run up to there."""
-    numbers = trace.step_numbers
-    return next((numbers[event.id] for event in reversed(trace.events) if event.id in numbers), 0)
+    """Return the number of steps that the run had taken when the trace ends, including those that a filter removed."""
+    reached = steps_reached(trace)
+    return max((reached.get(event.id, 0) for event in trace.events), default=0)
 
 
 def final_steps(trace: Events) -> set[str]:

@@ -173,6 +173,7 @@ def test_a_gap_counts_the_numbers_that_it_skips():
 
 def test_a_labs_filter_does_not_abridge_a_short_run():
     assert numbers(steps_with_sender(beats(2.5).filter(kinds=["send", "deliver"]))) == list(range(1, 11))
+    assert numbers(steps_with_sender(beats(2.5).filter(kinds=["set"]))) == list(range(1, 9))
 
 
 @pytest.mark.parametrize("kinds", [["send", "fire"], ["deliver"], ["send"]])
