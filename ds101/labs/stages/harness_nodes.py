@@ -66,10 +66,12 @@ def _built_nodes(stage: Any, parts: Parts) -> Nodes:
 
 
 def without_harness_crash(trace: Trace) -> Trace:
-    """Remove the crash by which a harness node ends a run at a protocol violation, so that the message comes last."""
-    name = ProtocolViolationError.__name__
+    """Remove the crashes from a run that a protocol violation has ended, so that the offending message comes last."""
+    failed_steps = {(event.node, event.cause) for event in trace if event.kind == "error"}
     return trace.with_events(
-        event for event in trace if event.kind not in ("error", "crash") or name not in event.detail
+        event
+        for event in trace
+        if event.kind not in ("error", "crash") or (event.node, event.cause) not in failed_steps
     )
 
 
