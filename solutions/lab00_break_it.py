@@ -375,11 +375,11 @@ class Door(Node):
 #
 # Run the check, which takes a few seconds, and find these three parts of its report:
 #
-# 1. **The broken rule**, and below it, how this run broke it.
-# 2. **The failing run**, which is called a counterexample. The check has shortened it as far as it could. A *step* is one
-#    execution of a handler. The last step shows the symptom, but the cause is often much earlier.
-# 3. **Steps to look at first.** The check compares failing and passing runs of your code, and picks three *leads*: A, B
-#    and C. A lead is only a suspect, so ask of each one whether the node did the right thing in that state.
+# 1. **The broken rule**, followed by how this run broke it, and a hint.
+# 2. **The debugger**, which shows the failing run, or counterexample. A *step* is one execution of a handler. The last
+#    step shows the symptom, but the cause is often much earlier, so the check suggests three *leads*: A, B and C. A lead
+#    is only a suspect, so ask of each one whether the node did the right thing in that state.
+# 3. **The folded sections** below the debugger, which include the list of steps and the line that replays the run.
 
 # %%
 check("lab00", Door)
@@ -387,7 +387,7 @@ check("lab00", Door)
 # %% [markdown]
 # ### Use the debugger
 #
-# The debugger below the report opens at lead A. Leads can be wrong, so practice working backward from the symptom as well:
+# The debugger opens at lead A. Leads can be wrong, so practice working backward from the symptom as well:
 #
 # 1. Click **End**, and then step backward with the button to the left of **Play** until you reach the last step in which
 #    `n1` receives `Enter`. The highlighted lines ran in this step. The door admitted the visitor because one
@@ -395,7 +395,7 @@ check("lab00", Door)
 # 2. Click its value. The debugger goes to the step that last changed it. Which line did *not* run there?
 # 3. Click the message under **Received**. The debugger goes to the moment when it was sent. Who sent it?
 # 4. Add `self.log(f"opening {request.room}")` as the first line of `open_room`. Run the cell with `Door`, and then
-#    the check. Your notes appear in the report and the debugger, which also shows the output of `print` at each step.
+#    the check. The debugger shows your notes, and the output of `print`, at each step.
 #
 # This time, the failure appeared at once. `check` saves each counterexample and tries it first, so you keep seeing the same
 # run until your code passes it.

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from html import escape
 from itertools import groupby
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from textwrap import dedent
 from typing import NamedTuple
 
@@ -59,13 +59,14 @@ def leads_as_text(recording: Recording, leads: Sequence[Lead]) -> str:
 def leads_as_short_text(recording: Recording, leads: Sequence[Lead]) -> str:
     """Render the first lead with its details and its code, and each of the others on one line."""
     first, *others = leads
-    source = _source(recording, first.step, MAX_SKIPPED_IN_SHORT)
+    details = groupby(_details(recording, first), itemgetter(0))
+    source = _source(recording, first.step, short=True)
     return "\n".join(
         [
             f"{TITLE} (leads, not proof; > marks the lines that ran)",
             f"  {_heading(recording, first)}",
-            *(f"     {label + ':':9}{text}" for label, text in _details(recording, first)),
-            *(f"     {line}" for line in source if line.text),
+            *(f"     {label + ':':9}{'; '.join(text for _, text in entries)}" for label, entries in details),
+            *(f"  {line}" for line in source if line.text),
             *(truncate(f"  {_heading(recording, lead)}", LINE_WIDTH) for lead in others),
         ]
     )
@@ -161,19 +162,25 @@ def _short(text: str) -> str:
     return truncate(plain(text[: 2 * MAX_TEXT]), MAX_TEXT)
 
 
-def _source(recording: Recording, step: Step, max_skipped: int = MAX_SKIPPED) -> list[SourceLine]:
+def _source(recording: Recording, step: Step, *, short: bool = False) -> list[SourceLine]:
     lines: list[SourceLine] = []
-    file = None
+    # The short form names a file only if the code comes from several.
+    files = {function.file for function in step.functions}
+    file = files.pop() if short and len(files) == 1 else None
     for function in step.functions:
         label = recording.sources[function.file].label
         lines.append(SourceLine("" if function.file == file else f"# {plain(label)}"))
-        lines += _function_lines(recording, step, function, max_skipped)
+        lines += _function_lines(recording, step, function, short)
         file = function.file
     return lines if len(lines) <= MAX_SOURCE_LINES else [*lines[:MAX_SOURCE_LINES], SourceLine("…")]
 
 
-def _function_lines(recording: Recording, step: Step, function: Function, max_skipped: int) -> Iterator[SourceLine]:
-    """Yield a function's lines, without its docstring and long stretches that did not run."""
+def _function_lines(recording: Recording, step: Step, function: Function, short: bool) -> Iterator[SourceLine]:
+    """Yield a function's lines, without its docstring and long stretches that did not run.
+
+    The short form also leaves out the decorators, and the lines that have only a comment.
+    """
+    max_skipped = MAX_SKIPPED_IN_SHORT if short else MAX_SKIPPED
     source = recording.sources[function.file]
     ran = {line.number for line in step.lines if line.file == function.file}
     numbers = range(function.first, min(function.last, len(source.lines)) + 1)
@@ -184,6 +191,8 @@ def _function_lines(recording: Recording, step: Step, function: Function, max_sk
         for offset, (number, text) in enumerate(zip(numbers, code.split("\n"), strict=False), start=1)
         if offset not in docstring and text.strip()
     ]
+    if short:
+        lines = [line for line in lines if line.ran or not line.text.lstrip().startswith(("@", "#"))]
     for has_run, group in groupby(lines, attrgetter("ran")):
         stretch = list(group)
         if has_run or len(stretch) <= max_skipped + 1:  # An ellipsis takes a line too.
