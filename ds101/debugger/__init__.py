@@ -3,9 +3,7 @@
 A *step* is one execution of a handler. A failing run is deterministic, so it is recorded by running it again.
 
 - line_tracer.py    the lines of the user's code that a handler runs
-- student_state.py  the attributes and storage keys that a student sees, without those of a lab
 - recording.py      `record`, which returns the steps of a run with their lines, state changes and output
-- type_labels.py    the words that stand for a lab's internal messages and timers
 - state_summary.py  a cheap copy of a node's state, and the direction in which each value changed
 - conditions.py     how a step's message or timer relates to the node's state
 - facts.py          descriptions of steps that can recur in other runs

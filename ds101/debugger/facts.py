@@ -10,11 +10,11 @@ from typing import Any, NamedTuple
 from ds101.debugger.conditions import Pairs, conditions_of
 from ds101.debugger.line_tracer import PathTracer
 from ds101.debugger.state_summary import Summary, describe_changes, summarize
-from ds101.debugger.student_state import shown_attributes
-from ds101.debugger.type_labels import Labels
 from ds101.model.stable_text import members_of
+from ds101.model.student_state import shown_attributes
 from ds101.trace import Event, Trace, base_name
 from ds101.world.step_observer import HandlerCall, observing_steps
+from ds101.world.type_labels import Labels
 
 Path = frozenset[tuple[str, int]]  # The files and numbers of the lines that a step ran.
 Outcome = Path | str  # A path, or the description of an effect.

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
-from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, cast
 
 from ds101.model.node import Node
-from ds101.model.source_location import is_user_code
+from ds101.model.student_state import is_own_code
 from ds101.world.effects import OutgoingMessage
 from ds101.world.handler_run import NodeContext
 from ds101.world.step_observer import HandlerCall
-
-LAB_PACKAGE = "ds101.labs."
 
 
 class Line(NamedTuple):
@@ -27,14 +24,6 @@ class Line(NamedTuple):
 def is_own_frame(frame: FrameType) -> bool:
     """Return whether a frame belongs to the protocol under test, and not to a library or to a lab's harness."""
     return is_own_code(frame.f_code.co_filename, frame.f_globals.get("__name__") or "")
-
-
-@lru_cache(maxsize=4096)
-def is_own_code(file: str, module: str) -> bool:
-    """Return whether the code in this file and module belongs to the protocol under test."""
-    if module.startswith(LAB_PACKAGE):  # An instructor's own lab is outside the library's folder.
-        return False
-    return is_user_code(file) or module.startswith("ds101.examples.")
 
 
 class PathTracer:

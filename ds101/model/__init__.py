@@ -5,6 +5,7 @@
 - storage.py           durable storage, which survives a crash
 - state.py             the values that a node's attributes may hold
 - stable_text.py       the text of a value in traces and in the debugger
+- student_state.py     the attributes and storage keys that a student sees, without those of a lab
 - constants.py         the globals and class attributes that a node must not change
 - frozen.py            read-only lists, dicts and sets
 - node_validation.py   checks that run when a node class is defined

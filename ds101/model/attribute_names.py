@@ -55,7 +55,7 @@ class AttributeNames:
     def _code(self) -> list[CodeType]:
         # The methods that `dataclass` generates use reflection, but never on a node.
         written = (code for code in code_in(self._members) if "__create_fn__" not in code.co_qualname)
-        return [part for code in written for part in _nested(code)]
+        return [part for code in written for part in nested_code(code)]
 
     @cached_property
     def assigned(self) -> set[str]:
@@ -81,11 +81,12 @@ class AttributeNames:
             raise unknown_name("node attribute", name, self.assigned)
 
 
-def _nested(code: CodeType) -> Iterator[CodeType]:
+def nested_code(code: CodeType) -> Iterator[CodeType]:
+    """Yield a code object and those of the functions inside it."""
     yield code
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            yield from _nested(constant)
+            yield from nested_code(constant)
 
 
 class ReportingDict(dict[str, Any]):

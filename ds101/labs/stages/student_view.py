@@ -10,16 +10,21 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
-from ds101.debugger.recording import Recording
-from ds101.debugger.student_state import SHOWN_AS, is_handled_publicly, ownership_of, shown_part
-from ds101.debugger.type_labels import Label, Labels, relabeled, relabeled_recording
+from ds101.draw.text_format import call_text
 from ds101.labs.name_clashes import event_types_of
 from ds101.model.messages import Timer
 from ds101.model.node import Node
+from ds101.model.student_state import SHOWN_AS, is_handled_publicly, ownership_of, shown_part
 from ds101.trace import Event, Trace
 from ds101.world.state_changes import format_changes
+from ds101.world.type_labels import Label, Labels, relabeled
 
+if TYPE_CHECKING:  # Grading shows runs too, and must not pay for importing the debugger.
+    from ds101.debugger import Recording, Step
+
+MAX_FIELD = 10_000  # The number of characters of one field that a step's trigger keeps.
 INTERNAL_MESSAGE = Label("test message")
 INTERNAL_TIMER = Label("(internal)")
 NodeClasses = Mapping[str, type[Node]]  # By the name of the node.
@@ -36,7 +41,8 @@ def labels_for(lab: str, classes: NodeClasses) -> Labels:
             continue
         is_exported = name in exported and not name.startswith("_")
         if SHOWN_AS in vars(kind):
-            text, *fields = vars(kind)[SHOWN_AS]
+            shown_as = vars(kind)[SHOWN_AS]
+            text, *fields = (shown_as,) if isinstance(shown_as, str) else shown_as
             labels[name] = Label(text, tuple(fields))
         elif issubclass(kind, Timer):
             if not is_exported or not any(is_handled_publicly(cls, kind) for cls in classes.values()):
@@ -57,8 +63,16 @@ def as_student_sees(shown: Trace, lab: str, classes: NodeClasses) -> Trace:
 
 def recording_as_student_sees(recording: Recording, labels: Labels, classes: NodeClasses) -> Recording:
     """Do the same for a recording, whose steps already have only the state that a student sees."""
-    recording = relabeled_recording(recording, labels)
-    return replace(recording, trace=recording.trace.with_events(_visible_events(recording.trace, classes)))
+    trace = recording.trace.with_events(_visible_events(relabeled(recording.trace, labels), classes))
+    events = {event.id: event for event in trace}
+
+    def relabeled_step(step: Step) -> Step:
+        event = events[step.event.id]
+        sends = tuple(send._replace(event=events[send.event.id]) for send in step.sends)
+        trigger = call_text(event.type, event.body, MAX_FIELD) if step.event.type in labels else step.trigger
+        return replace(step, event=event, sends=sends, trigger=trigger)
+
+    return replace(recording, trace=trace, steps=tuple(map(relabeled_step, recording.steps)))
 
 
 def _visible_events(trace: Trace, classes: NodeClasses) -> Iterator[Event]:

@@ -4,6 +4,7 @@ import io
 import re
 import signal
 import sys
+from dataclasses import replace
 from itertools import count
 from random import Random
 from types import FunctionType
@@ -101,7 +102,9 @@ def test_no_lead_comes_after_the_span_that_shows_the_violation(brief_analysis):
 
 
 def test_a_failure_of_the_model_checker_is_compared_with_the_simulated_trials_of_its_task():
-    register(gauge_property(stage=EXPLORED), gauge_property("simulated"))
+    # A reason is shown only if there are enough runs to support it.
+    many = replace(SIMULATED, trials=lambda random, _: (Trial(2, random.randrange(1000), 1.0) for _ in range(25)))
+    register(gauge_property(stage=EXPLORED), gauge_property("simulated", stage=many))
     report = judge("lab96", Overwriting, only="monotonic").investigated()
     assert ": order " in report.findings["monotonic"].replay
     assert "`self.number`" in report.debugger.leads[0].reason

@@ -8,10 +8,10 @@ import pytest
 from ds101 import Node, on
 from ds101.checks.result import broken
 from ds101.debugger import record
-from ds101.debugger.student_state import shown_attributes
 from ds101.labs import Lab, judge, property_of
 from ds101.labs.stages import SimulationStage, judge_in_stages
 from ds101.labs.stages.student_view import as_student_sees
+from ds101.model.student_state import shown_attributes
 from ds101.simulation import Simulation
 from ds101.trace import Event, Trace
 from ds101.trials import Trial
@@ -129,7 +129,7 @@ def test_no_part_of_a_report_has_a_name_that_belongs_to_the_lab(report):
     result, recording = report.findings[report.first], report.debugger.recording
     events = [(event.type, event.body, event.detail) for event in (*result.trace, *recording.trace)]
     steps = [(step.trigger, step.attributes, step.storage) for step in recording.steps]
-    text = f"{result.steps} {result.draw(False)} {report.debugger.leads_as_text()} {events} {steps}"
+    text = f"{result.steps} {result.draw(False)._repr_html_()} {report.debugger.leads_as_text()} {events} {steps}"
     assert "Job(size=3)" in text
     assert "<svg" in text
     assert [name for name in HIDDEN.split() if name in text] == []

@@ -15,12 +15,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from ds101.debugger.recording import Recording, Step
-from ds101.draw.text_format import call_text
 from ds101.event import OUTCOMES
 from ds101.trace import Event, Trace
 
-MAX_FIELD = 10_000  # The number of characters of one field that a step's trigger keeps.
 WORD = re.compile(r"\w+")
 
 
@@ -41,20 +38,6 @@ Labels = Mapping[str, Label]  # By the name of the class.
 def relabeled(trace: Trace, labels: Labels) -> Trace:
     """Return a trace with the same events, in which each internal type has its label."""
     return trace.with_events(_relabeled_event(event, labels) for event in trace)
-
-
-def relabeled_recording(recording: Recording, labels: Labels) -> Recording:
-    """Return a recording with the same steps, in which each internal type has its label."""
-    trace = relabeled(recording.trace, labels)
-    events = {event.id: event for event in trace}
-
-    def relabeled_step(step: Step) -> Step:
-        event = events[step.event.id]
-        sends = tuple(send._replace(event=events[send.event.id]) for send in step.sends)
-        trigger = call_text(event.type, event.body, MAX_FIELD) if step.event.type in labels else step.trigger
-        return replace(step, event=event, sends=sends, trigger=trigger)
-
-    return replace(recording, trace=trace, steps=tuple(map(relabeled_step, recording.steps)))
 
 
 def _relabeled_event(event: Event, labels: Labels) -> Event:

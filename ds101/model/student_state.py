@@ -13,10 +13,12 @@ from functools import cached_property, lru_cache
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 
-from ds101.debugger.line_tracer import LAB_PACKAGE, is_own_code
+from ds101.model.attribute_names import nested_code
 from ds101.model.node import Node, attributes_of, handler_for
+from ds101.model.source_location import is_user_code
 from ds101.model.stable_text import members_of
 
+LAB_PACKAGE = "ds101.labs."
 SHOWN_AS = "__ds101_shown_as__"
 
 
@@ -36,6 +38,14 @@ class Ownership(NamedTuple):
     hidden_keys: frozenset[str]
     shown_as: Mapping[str, str]
     mentioned: frozenset[str]
+
+
+@lru_cache(maxsize=4096)
+def is_own_code(file: str, module: str) -> bool:
+    """Return whether the code in this file and module belongs to the protocol under test."""
+    if module.startswith(LAB_PACKAGE):  # An instructor's own lab is outside the library's folder.
+        return False
+    return is_user_code(file) or module.startswith("ds101.examples.")
 
 
 def shown_attributes(node: Node) -> dict[str, Any]:
@@ -106,13 +116,16 @@ def ownership_of(cls: type[Node]) -> Ownership:
 
 
 def _methods_of(cls: type) -> Iterator[FunctionType]:
+    functions: list[object]
     for member in vars(cls).values():
         if isinstance(member, property):
             functions = [member.fget, member.fset]
         elif isinstance(member, cached_property):
             functions = [member.func]
-        else:  # A decorator keeps the original function in `__wrapped__`.
-            functions = [member, getattr(member, "__wrapped__", None)]
+        elif isinstance(member, FunctionType | staticmethod | classmethod):
+            functions = [member, getattr(member, "__wrapped__", None)]  # A decorator keeps the original there.
+        else:
+            continue
         yield from (function for function in functions if isinstance(function, FunctionType))
 
 
@@ -136,28 +149,21 @@ def _is_own_class(cls: type) -> bool:
 def _assigned(methods: Iterable[FunctionType]) -> set[str]:
     """Return the attributes that these methods may assign. A string counts, because of `setattr`."""
     methods = list(methods)
-    return _strings(methods).union(*(_stored_by(code) for method in methods for code in _nested(method.__code__)))
+    return _strings(methods).union(*(_stored_by(code) for method in methods for code in nested_code(method.__code__)))
 
 
 def _mentioned(methods: Iterable[FunctionType]) -> set[str]:
-    return {name for method in methods for code in _nested(method.__code__) for name in code.co_names}
+    return {name for method in methods for code in nested_code(method.__code__) for name in code.co_names}
 
 
 def _strings(methods: Iterable[FunctionType]) -> set[str]:
     """Return the string literals of these methods, and the strings in the globals that they use."""
     values: list[object] = []
     for method in methods:
-        for code in _nested(method.__code__):
+        for code in nested_code(method.__code__):
             values += code.co_consts
             values += (method.__globals__.get(name) for name in code.co_names)
     return {value for value in values if isinstance(value, str)}
-
-
-def _nested(code: CodeType) -> Iterator[CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _nested(constant)
 
 
 @lru_cache(maxsize=4096)
