@@ -12,6 +12,7 @@ from typing import Any
 
 from autograder.mutants.rules import MODEL_CHECKER, clause, rules_of
 from ds101.checks.result import CheckResult
+from ds101.labs.formatting import with_crash, with_exception
 from ds101.labs.specification import Property
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trials import Run
@@ -87,6 +88,9 @@ class RuleTracer:
         elif isinstance(value, CheckResult) and value.verdict is not Verdict.HOLDS:
             if self._is_in_lab(frame):
                 self._passed[value.headline].add(frame.f_code.co_name)
+            elif frame.f_code in (with_crash.__code__, with_exception.__code__):  # These only reword a result.
+                for table in (self._reported, self._passed):
+                    table[value.headline] |= table[frame.f_locals["result"].headline]
             else:
                 self._reported[value.headline] |= self._causes_on_stack(frame)
                 if value.verdict is Verdict.INCONCLUSIVE and frame.f_back:  # The check repeats such an attempt.
