@@ -19,7 +19,7 @@ from ds101.verdict import Verdict
 from ds101.world.blocking import BlockingCalls, count_call, intercepting
 
 NO_SLIPS = Requirement("A solution follows the rules for nodes.", "Fix this mistake first.")
-WARNING = "Warning, which costs no points: "
+WARNING = "Warning: "
 # Without its symptom, such a finding is normal: no node handles every type, for example.
 SILENT = (Symptom.REJECTED, Symptom.ABSTRACT)
 
@@ -55,6 +55,8 @@ class Diagnosis:
         if result.to_do:
             findings = [finding for finding in findings if finding.symptom is Symptom.STALE]
         causes = (finding for finding in findings if _explains(finding, prop, result))
+        if self._was_stopped(result):
+            result = replace(result, origin=None)  # The sleeps of many runs added up, so no single run repeats this.
         if cause := self._blocking_cause(result, runs) or next(causes, None):
             # An inconclusive result has no rule, and its report shows the statement of the property instead.
             rule = NO_SLIPS if result.verdict is Verdict.BROKEN else None
@@ -67,10 +69,13 @@ class Diagnosis:
         call, crash = self.blocking.last, _crash_of(result)
         if call is None or result.verdict is not Verdict.BROKEN:
             return None
-        was_stopped = crash is not None and crash.kind is CrashKind.STUCK and self.blocking.is_over_limit
         # A sleep in every run is meant as a delay, which it cannot provide. A rare one says nothing about a failure.
         is_meant_as_delay = crash is None and self.blocking.count >= max(runs, 1)
-        return blocking_call(call.function, call.location) if was_stopped or is_meant_as_delay else None
+        return blocking_call(call.function, call.location) if self._was_stopped(result) or is_meant_as_delay else None
+
+    def _was_stopped(self, result: CheckResult) -> bool:
+        crash = _crash_of(result)
+        return crash is not None and crash.kind is CrashKind.STUCK and self.blocking.is_over_limit
 
 
 def is_diagnosed(result: CheckResult) -> bool:

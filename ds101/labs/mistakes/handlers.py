@@ -121,11 +121,16 @@ def missing_handlers(source: Source, required: Collection[str] | None) -> Iterat
     own = [event for event in source.events if is_students(event)]
     for event in (*source.given.values(), *own):
         name = event.__name__
-        if handler_for(part, event) is not None or (required is not None and name not in required and event not in own):
+        inherited = handler_for(part, event)
+        if inherited is not None and not _is_given_stub(part, inherited):
+            continue
+        if required is not None and name not in required and event not in own:
             continue
         method, is_certain = _meant_handler(source, event)
         parameters = "self, timer" if issubclass(event, Timer) else "self, message, sender"
-        if method is None:
+        if inherited is not None:
+            remedy = f"The inherited {inherited} does nothing. Override it with `def {inherited}({parameters})`."
+        elif method is None:
             remedy = f"Add a method with the parameters ({parameters}), and write @on({name}) above it."
         elif handled := _events_of(method):
             remedy = f"{method.name} handles {handled[0].__name__} instead. Write @on({name}) above it."
@@ -139,6 +144,12 @@ def missing_handlers(source: Source, required: Collection[str] | None) -> Iterat
             remedy,
             name,
         )
+
+
+def _is_given_stub(part: type, name: str) -> bool:
+    """Return whether a method comes from the lab's base class and does nothing."""
+    owner = next(cls for cls in part.__mro__ if name in vars(cls))
+    return not is_students(owner) and not vars(owner)[name].__code__.co_names
 
 
 def _meant_handler(source: Source, event: type[Any]) -> tuple[Function | None, bool]:
@@ -167,7 +178,7 @@ def _parameter(method: Function) -> str:
 
 
 def _is_named_after(method: Function, event: type) -> bool:
-    return _parameter(method) == event.__name__.lower()
+    return _parameter(method) == event.__name__.lower() and _parameter(method) not in EVENT_PARAMETERS
 
 
 def _fits(method: Function, event: type[Any]) -> bool:

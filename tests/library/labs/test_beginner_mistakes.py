@@ -1,0 +1,180 @@
+"""A beginner's mistake gets three lines in every lab, a harmless one gets a warning, and a logic bug gets neither."""
+
+import time
+from contextlib import closing
+
+import beginner_mistakes as edits
+import pytest
+from beginner_mistakes import Reference
+
+from autograder.mutants import reference
+from ds101 import Message, Mistake, Node, on
+from ds101.labs.checking import reports
+from ds101.labs.mistakes.diagnosis import SILENT
+from ds101.labs.mistakes.inspection import findings_in
+from ds101.labs.specification import Effort, find_lab
+from ds101.labs.submission import loading
+
+IN_MEMORY = Effort(worlds=frozenset({"orders", "simulation"}))
+# For each lab whose parts are nodes, a part and one of its handlers.
+TARGETS = {
+    "lab00": ("Door", "enter"),
+    "lab02": ("Server", "execute"),
+    "lab03": ("Prober", "answer"),
+    "lab04": ("Balancer", "accept"),
+    "lab05": ("CausalBroadcast", "hear"),
+    "lab06": ("LockService", "acquire"),
+    "lab07": ("Coordinator", "note"),
+    "lab08": ("Controller", "join"),
+    "lab09": ("Store", "serve"),
+    "lab10": ("AvailableStore", "answer"),
+    "lab11": ("Rumor", "show"),
+    "lab12": ("Voter", "consider"),
+    "lab13": ("Follower", "append"),
+}
+MISTAKES = (
+    edits.no_decorator,
+    edits.wrong_type,
+    edits.deleted_handler,
+    edits.outside_the_class,
+    edits.misspelled_start,
+    edits.returned_message,
+    edits.long_sleep,
+    edits.keyboard_input,
+    edits.redefined_message,
+    edits.stale_subclass,
+)
+# Only the student's own nodes exchange these messages, so a faithful copy of the class works.
+HARMLESS = {("lab03", edits.redefined_message), ("lab05", edits.redefined_message)}
+
+
+@pytest.fixture
+def checked(tmp_path):
+    """A function that checks one part of a source, up to the first failure."""
+
+    def check(lab, part, source):
+        path = tmp_path / "solution.py"
+        path.write_text(source)
+        with loading(path, lab) as loader, closing(loader.tasks()) as tasks:
+            with closing(reports(lab, *next(tasks).parts.values(), only=part, effort=IN_MEMORY)) as steps:
+                return next(report for report, current in steps if report.first or current is None)
+
+    return check
+
+
+def explanation(report):
+    return report.findings[report.explained.title]
+
+
+def door(*replacements):
+    source = Reference("lab00", "Door", "enter").edited("", "").source
+    without_planted_bug = ("self.capacity += ROOM_SIZE", "self.capacity = len(self.rooms) * ROOM_SIZE")
+    for old, new in (without_planted_bug, *replacements):
+        assert old in source
+        source = source.replace(old, new)
+    return source
+
+
+@pytest.mark.parametrize(
+    ("lab", "mistake"), [(lab, mistake) for lab in TARGETS for mistake in MISTAKES if (lab, mistake) not in HARMLESS]
+)
+def test_a_mistake_gets_its_name_its_line_and_its_remedy(checked, lab, mistake):
+    edited = mistake(Reference(lab, *TARGETS[lab]))
+    result = explanation(checked(lab, TARGETS[lab][0], edited.source))
+    assert result.brief, result.headline
+    _, line, _ = result.headline.splitlines()
+    assert edited.says in result.headline
+    assert "solution.py, line " in line
+    assert edited.line in line
+
+
+@pytest.mark.parametrize(
+    ("lab", "part", "old", "new", "says"),
+    [
+        ("lab12", "Candidate", "@on(ElectionTimeout)", "", "Write @on(ElectionTimeout) above stand_for_election"),
+        ("lab13", "Leader", "@on(Vote)", "", "Write @on(Vote) above count"),
+        ("lab03", "FixedDetector", "@on(Round)\n    def beat", "def beat", "has no handler for Round"),
+        ("lab05", "CausalBroadcast", "def say(", "def sya(", "has no method say"),
+        ("lab09", "Replica", "def view_changed(", "def veiw_changed(", "Rename it to view_changed"),
+    ],
+)
+def test_a_missing_timer_handler_or_hook_is_named(checked, lab, part, old, new, says):
+    handlers = {"Candidate": "count", "Leader": "count", "FixedDetector": "hear", "Replica": "follow"}
+    source = Reference(lab, part, handlers.get(part, "hear")).edited("", "").source
+    assert old in source
+    assert says in explanation(checked(lab, part, source.replace(old, new))).headline
+
+
+REPLY = "self.send(sender, Decision(admitted=has_space))"
+HELPER = "\n\n    def decide(self, has_space):\n        {} Decision(admitted=has_space)"
+FORGETFUL = ("admitted=has_space", "admitted=True")
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "reply = Decision(admitted=has_space)\n        return sender, reply",
+        "return self.decide(has_space)" + HELPER.format("return"),
+        "self.decide(has_space)" + HELPER.format("return"),
+        "self.decide(has_space)" + HELPER.format("yield"),
+    ],
+)
+def test_a_message_is_followed_through_variables_and_helpers(checked, code):
+    assert "a return value is not sent" in explanation(checked("lab00", "Door", door((REPLY, code)))).headline
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        f"import time; time.sleep(0.005); {REPLY}",
+        f"import time; self.id == 'nobody' and time.sleep(100); {REPLY}",
+        "reply = Decision(admitted=has_space)\n        self.send(sender, reply)\n        return reply",
+    ],
+)
+def test_a_harmless_mistake_is_a_warning_and_does_not_hide_a_logic_bug(checked, code):
+    report = checked("lab00", "Door", door((REPLY, code)))
+    assert not report.broken
+    assert report.points == report.max_points
+    assert all(result.note.startswith("Warning: ") for result in report.findings.values())
+    assert not explanation(checked("lab00", "Door", door((REPLY, code), FORGETFUL))).brief
+
+
+@pytest.mark.parametrize("code", ["time.sleep(2)", "while True: time.sleep(0.001)"])
+def test_sleeps_that_add_up_are_stopped_and_the_real_function_is_restored(checked, code):
+    original = time.sleep
+    report = checked("lab00", "Door", "import time\n" + door((REPLY, f"{code}\n        {REPLY}")))
+    assert "set a timer" in explanation(report).headline
+    assert time.sleep is original
+
+
+@pytest.mark.parametrize("lab", [lab for lab in TARGETS if lab != "lab00"])  # Its source has mistakes on purpose.
+def test_no_reference_solution_gets_a_warning(lab):
+    specification = find_lab(lab)
+    for part in reference(lab):
+        if isinstance(part, type) and issubclass(part, Node):
+            findings = findings_in(part, lab, specification.handles.get(part.__name__))
+            assert [finding.text() for finding in findings if finding.symptom not in SILENT] == []
+
+
+def test_a_stale_message_class_is_named(checked):
+    source = Reference("lab10", "AvailableStore", "answer").edited("", "").source
+    rerun = "class AntiEntropy(Timer): pass\n"
+    headline = explanation(checked("lab10", "AvailableStore", source + rerun)).headline
+    assert "Rerun the cells from AntiEntropy down to AvailableStore" in headline
+
+
+def test_a_misspelled_override_of_a_handler_is_named_when_the_class_is_defined():
+    class Ping(Message):
+        pass
+
+    class Base(Node):
+        @on(Ping)
+        def on_request(self, ping, sender):
+            pass
+
+    with pytest.raises(Mistake, match=r"rename it to on_request\. It is in test_beginner_mistakes\.py, line"):
+
+        class Derived(Base):
+            @on(Ping)
+            def on_requst(self, ping, sender):
+                pass
