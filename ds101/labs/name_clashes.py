@@ -31,5 +31,11 @@ def event_types_of(lab: str) -> set[type]:
     return {value for module in modules for value in vars(module).values() if _is_event_type(value)}
 
 
+def public_types_of(lab: str) -> tuple[type, ...]:
+    """Return the messages and timers that students import from a lab."""
+    module = sys.modules.get(f"ds101.labs.{lab}")
+    return tuple(filter(_is_event_type, vars(module).values())) if module else ()
+
+
 def _is_event_type(value: Any) -> bool:
     return isinstance(value, type) and issubclass(value, Message | Timer)

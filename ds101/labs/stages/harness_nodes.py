@@ -19,6 +19,7 @@ from ds101.labs.stages.client_replies import has_fixed_replies
 from ds101.labs.stages.extra_messages import ROUTER, Router
 from ds101.model.node import Node, handler_for
 from ds101.model.source_location import is_user_code, user_frames
+from ds101.model.type_discovery import discover_types
 from ds101.trace import Trace
 from ds101.trials.trial import Classes, Nodes, Settings
 
@@ -37,11 +38,14 @@ class HarnessNodeError(Ds101Error):
     crash_kind = CrashKind.LAB_BUG
 
 
-def nodes_for(stage: Any, parts: Parts) -> Nodes:
-    """Return the nodes that a stage runs for a solution."""
+def nodes_for(stage: Any, parts: Parts, known_types: Collection[type] = ()) -> Nodes:
+    """Return the nodes that a stage runs for a solution.
+
+    A run has only the message types that its nodes' code mentions, and those of `known_types` whose names are free.
+    """
     nodes = _built_nodes(stage, parts)
     student_classes = tuple(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node))
-    adapt = partial(_adapt, student_classes, getattr(stage.nodes, "__module__", ""))
+    adapt = partial(_adapt, student_classes, getattr(stage.nodes, "__module__", ""), known_types)
     if callable(nodes) and not isinstance(nodes, type):
         return partial(_build, nodes, adapt)
     adapted: Classes = adapt(nodes)
@@ -79,7 +83,7 @@ def _build(nodes: Callable[[Settings], Classes], adapt: Callable[[Classes], Clas
     return adapt(nodes(settings))
 
 
-def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, nodes: Any) -> Any:
+def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, known_types: Collection[type], nodes: Any) -> Any:
     """Return subclasses of the nodes. Anything that is not a node class is left for the runtime to reject."""
     classes = nodes if isinstance(nodes, Mapping) else {"": nodes}
     if not all(isinstance(cls, type) and issubclass(cls, Node) for cls in classes.values()):
@@ -90,8 +94,12 @@ def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, nodes: Any)
     handled = tuple((name, tuple(cls.__ds101_handlers__)) for name, cls in classes.items() if name not in students)
     requests = (kind for cls in classes.values() for kind in cls.__ds101_handlers__)
     router = Router(handled, lab_module, has_fixed_replies(requests))
+    members: dict[str, Any] = {ROUTER: router}
+    if known_types:
+        mentioned = discover_types(*classes.values())
+        members["_known_types"] = tuple(kind for kind in known_types if kind.__name__ not in mentioned)
     adapted = {
-        cls: _subclass(cls, {ROUTER: router}) if issubclass(cls, student_classes) else _guarded(cls, students)
+        cls: _subclass(cls, members) if issubclass(cls, student_classes) else _guarded(cls, students)
         for cls in dict.fromkeys(classes.values())
     }
     return {name: adapted[cls] for name, cls in classes.items()} if classes is nodes else adapted[nodes]

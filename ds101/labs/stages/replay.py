@@ -8,6 +8,7 @@ from ds101.checks.result import CheckResult
 from ds101.errors import Mistake, NodeError
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
 from ds101.host import IN_BROWSER
+from ds101.labs.name_clashes import public_types_of
 from ds101.labs.replay_line import INVALID_LINE, ReplayLine, Runtime
 from ds101.labs.replay_outcome import not_applicable
 from ds101.labs.specification import Parts, Property
@@ -64,10 +65,21 @@ def parse_replay(prop: Property, parts: Parts, line: str) -> Replay:
     if parsed.runtime not in stage.runtimes:
         raise Mistake(INVALID_LINE)
     nodes = nodes_for(stage, parts)
+    if parsed.has_trial and not _can_decode(parsed, nodes):
+        # An unfinished solution does not mention every request yet, and it can crash before it receives one.
+        nodes = nodes_for(stage, parts, known_types=public_types_of(prop.lab))
     if parsed.former_settings:
         trial = trial_from(parsed.trial, nodes, parsed.former_settings)
         parsed = parsed.with_run(trial.line(), parsed.schedule)
     return Replay(prop, stage, nodes, parsed)
+
+
+def _can_decode(line: ReplayLine, nodes: Nodes) -> bool:
+    try:
+        trial_from(line.trial, nodes, line.former_settings)
+    except Mistake:
+        return False
+    return True
 
 
 def replay_run(prop: Property, parts: Parts, line: str) -> CheckResult:

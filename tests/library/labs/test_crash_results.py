@@ -8,6 +8,7 @@ from ds101 import Call, Cluster, Message, Node, NodeError, Simulation, explore, 
 from ds101.checks.result import holds
 from ds101.errors import CrashKind, NotYet
 from ds101.labs import judge
+from ds101.labs.lab11 import Peer, Tell
 from ds101.labs.specification import Effort, Property
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage, judge_in_stages
 from ds101.labs.stages.crash_results import HANDLED_MESSAGES, NO_EXCEPTION, explain_crash
@@ -216,3 +217,15 @@ def test_lab01_reports_a_misspelled_name_briefly():
     result, *_ = judge("lab01", encode).findings.values()
     assert result.brief
     assert result.headline.endswith("Did you mean `message`?")
+
+
+@pytest.mark.cluster
+def test_a_crash_can_be_replayed_before_the_solution_mentions_every_request():
+    class Rumor(Peer):
+        @on(Tell)
+        def tell(self, request, sender):
+            raise KeyError(request.news)
+
+    result, *_ = judge("lab11", Rumor).findings.values()
+    (replayed,) = judge("lab11", Rumor, replay=result.replay).findings.values()
+    assert (replayed.verdict, replayed.headline) == (Verdict.BROKEN, result.headline)
