@@ -66,7 +66,7 @@ def find_leads(
 
 def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[tuple[Step, str]]:
     """Yield the suspects and then the latest steps. A step without evidence gets a label that claims none."""
-    latest = list(reversed(steps.values()))
+    latest = list(steps.values())[::-1]
     if spectrum is None or not spectrum.passing_runs:
         yield from ((step, LATEST) for step in latest)
         return

@@ -54,7 +54,7 @@ def shown_attributes(node: Node) -> dict[str, Any]:
     shown = shown_part(type(node), attributes)
     if not ownership_of(type(node)).is_harness:
         return shown
-    objects = [value for value in attributes.values() if _is_own_class(type(value))]
+    objects = [value for value in attributes.values() if _is_own_object(value)]
     if len(objects) == 1:
         return shown | members_of(objects[0])
     return shown | {f"{type(value).__name__} {number}": value for number, value in enumerate(objects, start=1)}
@@ -89,12 +89,14 @@ def _without(values: Mapping[str, Any], hidden: Iterable[str], shown_as: Mapping
     }
 
 
-@lru_cache(maxsize=256)
-def ownership_of(cls: type[Node]) -> Ownership:
-    """Find the owners of the names in a node class.
+def ownership_of(cls: type) -> Ownership:
+    """Find the owners of the names in a node class."""
+    return _ownership_of(cls)
 
-    Each method is judged by its own module, because the harness's subclasses pose as the student's class.
-    """
+
+@lru_cache(maxsize=256)
+def _ownership_of(cls: type) -> Ownership:
+    # Each method is judged by its own module, because the harness's subclasses pose as the student's class.
     bases = [base for base in cls.__mro__ if base not in Node.__mro__]
     methods = {base: list(_methods_of(base)) for base in bases}
     own = [method for base in bases for method in methods[base] if _is_own_method(method)]
@@ -139,6 +141,11 @@ def _is_lab_method(method: FunctionType) -> bool:
 
 def _module_of(method: FunctionType) -> str:
     return method.__globals__.get("__name__") or ""
+
+
+def _is_own_object(value: object) -> bool:
+    kind: type = type(value)
+    return _is_own_class(kind)
 
 
 @lru_cache(maxsize=256)
