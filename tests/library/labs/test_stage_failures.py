@@ -83,7 +83,7 @@ def test_a_line_with_an_unknown_stage_or_the_wrong_runtime_is_a_mistake(rest):
 
 def test_the_line_of_a_former_stage_gets_the_settings_of_that_stage():
     replay = parse_replay(SILENCE, {"Node": Noisy}, f"silence bad: day: day {TRIAL.line()}")
-    assert replay.trial().settings == {"LIMIT": 3}
+    assert dict(replay.trial().settings) == {"LIMIT": 3}
 
 
 @pytest.mark.parametrize("lab", FORMER_STAGES)
@@ -153,8 +153,8 @@ def test_a_history_from_the_model_checker_is_explained_without_times():
     explore(LosesWrites, 1, clients={"ada": calls}, invariants={"recorded": record})
     history = next(history for history in histories if [operation.outcome for operation in history] == ["ok", "ok"])
     timed = History(replace(operation, timed=True) for operation in history)
-    assert " s) cannot be placed" in linearizable(timed, Register()).headline
-    result = linearizable(history, Register())
+    assert " s) cannot be placed" in linearizable(timed, Register(read=Read, write=Write)).headline
+    result = linearizable(history, Register(read=Read, write=Write))
     text = "\n".join([result.headline, *result.steps])
     assert "a (1–2 s)" in result.headline
     assert "–" not in text.replace("a (1–2 s)", "")
