@@ -131,7 +131,7 @@ def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(contex
     expect(check.get_by_role("button", name="Stop")).to_be_hidden(timeout=CHECK_TIMEOUT_MS)
     cell = page.locator(".cell").filter(has=check)
     assert "Practice score" in (text := cell.inner_text()), text
-    frame = cell.locator(".ds101-frame").last
+    frame = cell.locator(".ds101-frame").nth(1)  # The debugger is between the two halves of the report.
     frame.scroll_into_view_if_needed()  # Chromium does not render a frame that is outside the window.
     debugger = frame.content_frame
     debugger.locator(".place").last.click()
@@ -148,9 +148,12 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
         return page.locator(".cell").filter(has=toolbar(page, label)).locator(".ds101-frame")
 
     practice = "Practice: from a failing check to the bug"
-    report = run(f"Code for {practice}").first.content_frame.locator("body")
-    expect(report).to_contain_text(re.compile(r"A\. Step 3, at [\d.]+ ms: n1 receives Open"))
-    expect(report).not_to_contain_text("Grading")
+    frames = run(f"Code for {practice}")
+    debugger = frames.nth(1).content_frame
+    expect(debugger.locator(".step-number")).to_contain_text("step 3 of")
+    expect(debugger.locator(".step-title")).to_contain_text("n1 receives Open")
+    for half in frames.first, frames.last:
+        expect(half.content_frame.locator("body")).not_to_contain_text("Grading")
 
     cells = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4).cells
     (door,) = [cell.source for cell in cells if "class Door" in cell.source]

@@ -1,0 +1,64 @@
+"""Count the lines that `ds101 check` prints for a seeded sample of buggy solutions.
+
+Usage: python -m benchmarks.report_length
+
+A search would take minutes, so each failure comes from a stored counterexample. The report is then completed as if the
+whole lab had been checked: the properties that the bug is known to break fail, and the others hold.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from math import ceil
+from random import Random
+from statistics import median
+
+from autograder.mutants import mutants_of
+from autograder.mutants.counterexamples import Case, load_cases, solution
+from ds101.checks.result import holds
+from ds101.labs import judge, report_text
+from ds101.labs.report import Report
+
+LABS = [f"lab{number:02}" for number in range(1, 14)]
+CASES_PER_LAB = 2
+SEED = 1
+WIDTHS = (80, 100, 10_000)  # No line wraps at the last of these.
+TYPICAL_SEARCH = "10 runs (simulation, one node among test peers)"
+
+
+def whole_report(lab: str, case: Case, breaks: frozenset[str]) -> Report:
+    """Replay a counterexample, and return the report that a whole check would give for it."""
+    report = judge(lab, *solution(lab, case.mutant).values(), replay=case.replay).investigated()
+    failure = replace(report.findings[report.first], looked=TYPICAL_SEARCH)
+    properties = report.lab.properties
+    findings = {prop.title: failure if prop.title in {report.first, *breaks} else holds() for prop in properties}
+    command = f"ds101 check {lab}"
+    return replace(report, asked=properties, findings=findings, replayed=False, saves=True, command=command)
+
+
+def lines_of(text: str, width: int) -> int:
+    """Return the number of lines that a text takes in a terminal of this width."""
+    return sum(max(1, ceil(len(line) / width)) for line in text.splitlines())
+
+
+def main() -> None:
+    """Print the lengths of each report, and then their medians."""
+    random = Random(SEED)
+    rows = []
+    for lab in LABS:
+        breaks = {mutant.name: frozenset(mutant.breaks) for mutant in mutants_of(lab)}
+        cases = [case for case in load_cases(lab) if case.mutant in breaks]
+        for case in random.sample(cases, CASES_PER_LAB):
+            report = whole_report(lab, case, breaks[case.mutant])
+            paragraphs = [*report_text.short_verdict(report), *report_text.short_evidence(report)]
+            short = report.mistake or "\n\n".join(filter(None, paragraphs))
+            verbose = replace(report, verbose=True).text()
+            rows.append([lines_of(text, width) for text in (short, verbose) for width in WIDTHS])
+            print(lab, rows[-1], case.mutant, flush=True)
+    medians = [median(column) for column in zip(*rows, strict=True)]
+    print(f"Medians of {len(rows)} reports at 80 columns, at 100 columns and unwrapped:")
+    print(f"default {medians[: len(WIDTHS)]}, with --verbose {medians[len(WIDTHS) :]}")
+
+
+if __name__ == "__main__":
+    main()
