@@ -41,7 +41,7 @@ class Crash:
         message: The text of the exception, or else a description that follows the name of the node.
         location: The file, line and function of the innermost user code that was running, if there was any.
         kind: What went wrong.
-        remedy: A sentence that suggests a fix, if one is known.
+        remedy: A suggested fix, if one is known.
         subject: The type of the message that the node could not handle, or the module that it could not import.
     """
 
@@ -68,7 +68,7 @@ class Mistake(Ds101Error, TypeError):
     """A node, message or scenario uses ds101 incorrectly. This is reported as early as possible.
 
     Attributes:
-        subject: The name of the message or timer type that has no handler, if that is the mistake.
+        subject: The name of the message or timer type that has no handler or is defined twice, if there is one.
     """
 
     crash_kind = CrashKind.MISTAKE

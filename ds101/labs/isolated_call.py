@@ -59,7 +59,7 @@ class Raised:
         place: The innermost line of the student's code in the traceback, if there is one.
         module: The module that defines the exception's class.
         kind: The value of a `CrashKind`, as a plain string that a sandbox can send.
-        remedy: A sentence that suggests a fix, if one is known.
+        remedy: A suggested fix, if one is known.
         subject: The module that could not be imported, if that is what went wrong.
     """
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 
 def remedy_for(error: BaseException) -> str:
-    """Return a sentence that suggests how to fix the cause of an exception, or an empty string."""
+    """Return a suggestion for fixing the cause of an exception, or an empty string."""
     try:
         if isinstance(error, AttributeError) and error.name and error.obj is not None:
             return _for_attribute(error.name, error.obj)
