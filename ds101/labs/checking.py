@@ -19,6 +19,7 @@ from ds101.labs.any_design import accepting_any_design as accepting_any_design
 from ds101.labs.check_interrupts import NO_SCORE, interrupt_shown_as
 from ds101.labs.checker import Checker
 from ds101.labs.export_solution import export_solution, is_graded, serialize_solution
+from ds101.labs.mistakes.diagnosis import naming_stale_types
 from ds101.labs.replay_outcome import ReplayPoints
 from ds101.labs.replay_text import LAST, read_replay_line
 from ds101.labs.report import Report
@@ -131,7 +132,8 @@ def check(
         if is_graded():
             export_solution(specification, parts)
             return 0
-        serialize_solution(parts)  # Students must find out before they submit if their solution cannot be exported.
+        with naming_stale_types(specification, parts):
+            serialize_solution(parts)  # Students must learn of this failure before they submit.
         saved = SavedCounterexamples(specification, _folder_of_caller())
         if fresh and not replay:
             saved.discard(select(specification, parts, only, effort))

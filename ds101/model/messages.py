@@ -255,7 +255,7 @@ class TypeRegistry(Mapping[str, type[Any]]):
         """
         known = self._types.setdefault(cls.__name__, cls)
         if known is not cls:
-            raise Mistake(_describe_clash(known, cls))
+            raise Mistake(_describe_clash(known, cls), subject=cls.__name__)
 
     def decode(self, wire: Any) -> Any:
         """Build a message from the output of `encode`.

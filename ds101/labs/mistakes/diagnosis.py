@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, Requirement
-from ds101.errors import Crash, CrashKind
+from ds101.errors import Crash, CrashKind, Mistake
 from ds101.labs.mistakes.finding import FINDINGS, Finding, Symptom
 from ds101.labs.mistakes.inspection import blocking_call, findings_in
 from ds101.labs.replay_line import ReplayLine, Runtime
@@ -33,7 +33,7 @@ class Diagnosis:
 
     def __init__(self, lab: Lab, parts: Parts) -> None:
         self.blocking = BlockingCalls()
-        self._nodes = {name: part for name, part in parts.items() if isinstance(part, type) and issubclass(part, Node)}
+        self._nodes = {name: part for name, part in parts.items() if _is_node(part)}
         self._findings = {name: _findings_of(part, lab, name) for name, part in self._nodes.items()}
 
     @contextmanager
@@ -76,6 +76,23 @@ class Diagnosis:
     def _was_stopped(self, result: CheckResult) -> bool:
         crash = _crash_of(result)
         return crash is not None and crash.kind is CrashKind.STUCK and self.blocking.is_over_limit
+
+
+@contextmanager
+def naming_stale_types(lab: Lab, parts: Parts) -> Iterator[None]:
+    """Say which cells to rerun if the block fails because a node uses two versions of a message or timer class."""
+    try:
+        yield
+    except Mistake as error:
+        for name, part in parts.items():
+            for finding in _findings_of(part, lab, name) if _is_node(part) else ():
+                if finding.symptom is Symptom.CLASH and error.subject and finding.event == error.subject:
+                    raise Mistake(finding.text()) from None
+        raise
+
+
+def _is_node(part: object) -> bool:
+    return isinstance(part, type) and issubclass(part, Node)
 
 
 def is_diagnosed(result: CheckResult) -> bool:

@@ -29,9 +29,9 @@ class Finding(NamedTuple):
 
     Attributes:
         symptom: How the mistake shows in a failure.
-        problem: A sentence that names the mistake.
+        problem: A description of the mistake.
         location: The student's line, if it is known.
-        remedy: A sentence that says what to do.
+        remedy: What the student should do.
         event: The name of the message or timer type that the mistake concerns.
         triggers: For a returned message, the events whose handlers reach the line, or "start".
     """

@@ -124,4 +124,5 @@ def _stale_classes(source: Source) -> Iterator[Finding]:
             f"{part.__name__} still handles an earlier version of {event.__name__}.",
             definition_of(part),
             f"Rerun the cells from {event.__name__} down to {part.__name__}, in order.",
+            event.__name__,
         )

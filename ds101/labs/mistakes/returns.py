@@ -161,7 +161,7 @@ class MessageFlow:
             case ast.Attribute(ast.Name("self"), name):
                 value = getattr(self._source.part, name, None)
             case ast.Attribute(ast.Call(ast.Name("super")), name) if caller.owner is not None:
-                value = getattr(super(caller.owner, self._source.part), name, None)  # type: ignore[arg-type]
+                value = getattr(super(caller.owner, self._source.part), name, None)
             case other:
                 value = caller.resolve(other)
         return [function for function in self._source.functions if function.value is value]

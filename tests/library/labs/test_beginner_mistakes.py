@@ -9,7 +9,7 @@ from beginner_mistakes import Reference
 
 from autograder.mutants import reference
 from ds101 import Message, Mistake, Node, on
-from ds101.labs.checking import reports
+from ds101.labs.checking import check, reports
 from ds101.labs.mistakes.diagnosis import SILENT
 from ds101.labs.mistakes.inspection import findings_in
 from ds101.labs.specification import Effort, find_lab
@@ -52,14 +52,14 @@ HARMLESS = {("lab03", edits.redefined_message), ("lab05", edits.redefined_messag
 def checked(tmp_path):
     """A function that checks one part of a source, up to the first failure."""
 
-    def check(lab, part, source):
+    def check_part(lab, part, source):
         path = tmp_path / "solution.py"
         path.write_text(source)
         with loading(path, lab) as loader, closing(loader.tasks()) as tasks:
             with closing(reports(lab, *next(tasks).parts.values(), only=part, effort=IN_MEMORY)) as steps:
                 return next(report for report, current in steps if report.first or current is None)
 
-    return check
+    return check_part
 
 
 def explanation(report):
@@ -161,6 +161,14 @@ def test_a_stale_message_class_is_named(checked):
     rerun = "class AntiEntropy(Timer): pass\n"
     headline = explanation(checked("lab10", "AvailableStore", source + rerun)).headline
     assert "Rerun the cells from AntiEntropy down to AvailableStore" in headline
+
+
+def test_check_names_a_stale_message_class_although_it_prevents_the_export(tmp_path):
+    path = tmp_path / "solution.py"
+    path.write_text(Reference("lab10", "AvailableStore", "answer").edited("", "").source + "class Have(Message): pass")
+    with loading(path, "lab10") as loader, closing(loader.tasks()) as tasks:
+        with pytest.raises(Mistake, match="AvailableStore still handles an earlier version of Have"):
+            check("lab10", next(tasks).parts["AvailableStore"])
 
 
 def test_a_misspelled_override_of_a_handler_is_named_when_the_class_is_defined():

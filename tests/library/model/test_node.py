@@ -186,10 +186,11 @@ def test_reserved_attributes_cannot_be_assigned(context):
 
 
 def test_the_on_decorator_requires_an_event_type():
-    assert error_from(lambda: on()) == "@on() needs a message or timer class. Write @on(YourMessage)."
-    assert (
-        error_from(lambda: on(lambda self: None))
-        == "@on above <lambda> needs a message or timer class. Write @on(YourMessage)."
+    assert error_from(lambda: on()).startswith(
+        "@on() needs a message or timer class. Write @on(YourMessage). It is in test_node.py, line "
+    )
+    assert error_from(lambda: on(lambda self: None)).startswith(
+        "@on above <lambda> needs a message or timer class. Write @on(YourMessage). It is in test_node.py, line "
     )
     for event, name in ((str, "str"), ("Ping", "'Ping'"), (Ping(), "Ping(number=0)"), (Node, "Node")):
         assert error_from(lambda event=event: on(event)) == (
@@ -204,7 +205,10 @@ def test_two_handlers_for_one_event_are_rejected():
             def answer_again(self, ping, sender):
                 pass
 
-    assert error_from(define) == "Twice has two handlers for Ping: answer and answer_again. Remove one."
+    assert error_from(define).startswith(
+        "Twice has two handlers for Ping: answer and answer_again. Remove one. "
+        "If answer_again is meant to replace the inherited handler, rename it to answer. It is in test_node.py, line "
+    )
 
 
 def test_the_signature_of_a_handler_must_match_its_event():
@@ -279,7 +283,8 @@ def test_a_handler_cannot_be_async_or_a_generator():
     for define in (asynchronous, generator):
         assert error_from(define).startswith(
             "Wrong.take uses async or yield, but a handler must run to completion. "
-            "To wait for something, send a message or set a timer, and then return. The method is defined in"
+            "To wait for something, send a message or set a timer, and then return. "
+            "Only self.send(receiver, message) sends a message. The method is defined in"
         )
 
 
