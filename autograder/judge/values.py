@@ -48,7 +48,7 @@ class Opaque:
 def opaque(data: bytes, text: str) -> Opaque:
     """Create an `Opaque` value whose text is safe to display."""
     if len(text) > MAX_SHOWN:
-        # Changes are detected by comparing texts, so a checksum stands in for the part that is left out.
+        # Changes are detected by comparing strings, so a checksum stands in for the part that is left out.
         checksum = zlib.crc32(text.encode(errors="replace"))
         kept = MAX_SHOWN // 3
         text = f"{text[:kept]}…(checksum {checksum:08x})…{text[-kept:]}"

@@ -6,7 +6,7 @@
 >>> stable_repr({"n2": Peer()})
 "{'n2': Peer(acked={1, 2}, waiting=[])}"
 
-A change is detected by comparing texts, so the text of a helper object must show all of its attributes. If its own
+A change is detected by comparing strings, so the text of a helper object must show all of its attributes. If its own
 `__repr__` leaves one out, the attributes are listed instead.
 """
 
@@ -55,9 +55,14 @@ def members_of(value: Any) -> dict[str, Any]:
     return {name: getattr(value, name) for name in names if hasattr(value, name)} | attributes
 
 
+def is_helper_object(value: Any) -> bool:
+    """Return whether the state of an object is in its attributes. Otherwise, a library's repr describes it."""
+    kind: Any = type(value)
+    return _is_helper_class(kind)
+
+
 @lru_cache(maxsize=256)
-def is_helper_class(kind: Any) -> bool:
-    """Return whether the state of an instance is in its attributes. Otherwise, a library's repr describes it."""
+def _is_helper_class(kind: Any) -> bool:
     if issubclass(kind, Enum | type):
         return False
     is_dataclass = hasattr(kind, "__dataclass_params__") and kind.__dataclass_params__.repr
@@ -119,7 +124,7 @@ class _Writer:
         if hasattr(kind, "__ds101_value__") and is_frozen(value):  # Logs are full of messages, so this saves time.
             return _own_text(value)
         is_collection = isinstance(value, _COLLECTIONS) and not hasattr(kind, "_fields")
-        if not is_helper_class(kind):
+        if not _is_helper_class(kind):
             return self._collection(value) if is_collection or isinstance(value, Mapping) else _own_text(value)
         members = members_of(value)
         if is_collection and not members:

@@ -19,7 +19,7 @@ from operator import ne
 from typing import Any
 
 from ds101.model.frozen import is_frozen
-from ds101.model.stable_text import is_helper_class, members_of, stable_repr
+from ds101.model.stable_text import is_helper_object, members_of, stable_repr
 from ds101.model.state import IMMUTABLE, has_identity
 
 MAX_PARTS = 200  # A value with more items than this, at all levels together, is large.
@@ -45,7 +45,7 @@ def is_large(value: Any) -> bool:
             parts += len(item) // CHARACTERS_PER_PART
         elif type(item) not in IMMUTABLE and id(item) not in objects:
             objects.add(id(item))
-            if is_helper_class(type(item)):
+            if is_helper_object(item):
                 members = members_of(item).values()
                 pending += members
                 parts += not IMMUTABLE.issuperset(map(type, members))  # This bounds the walk along a chain of objects.
@@ -140,7 +140,7 @@ def _copy(value: Any, objects: set[int] | None = None) -> Any:
     for sequence in _SEQUENCES:
         if isinstance(value, sequence):
             return sequence(_copy(item, objects) for item in value)
-    if not is_helper_class(type(value)):
+    if not is_helper_object(value):
         return _Text(value)
     members = members_of(value)
     if id(value) in objects and not IMMUTABLE.issuperset(map(type, members.values())):
@@ -151,7 +151,7 @@ def _copy(value: Any, objects: set[int] | None = None) -> Any:
 
 def _has_hidden_state(collection: Any) -> bool:
     """Return whether a collection can change and still equal its copy, because of its attributes or mutable keys."""
-    if is_helper_class(type(collection)) and getattr(collection, "__dict__", None):
+    if is_helper_object(collection) and getattr(collection, "__dict__", None):
         return True
     return isinstance(collection, (dict, *_SETS)) and any(map(_is_mutable_key, collection))
 

@@ -1,7 +1,7 @@
 // The debugger's panel above the player's picture, and all navigation. The player calls `extend`.
 
 const CAVEAT = "Select a lead to see why it was chosen. A lead is not proof, so check what the node did in that state.";
-const SIGNATURE_HEIGHT = 56; // In pixels. The three lines above the first that ran usually name the function.
+const SIGNATURE_HEIGHT = 64; // In pixels. The three lines above the first that ran usually name the function.
 
 function extend(view) {
   view.host.debugger = new DebuggerPanel(view, new Timeline(view.run.tape.extension));
@@ -139,6 +139,8 @@ class DebuggerPanel {
 
   show(stop, followed) {
     Object.assign(this, { stop, followed: this.timeline.messages[followed], hasJustMoved: true });
+    // The panes never shrink, so that the picture below them does not move up and down from step to step.
+    this.step.style.minHeight = `${this.step.offsetHeight}px`;
     if (this.timeline.nodes.includes(stop.node)) this.node = stop.node;
     this.update(() => {
       this.showPlaces();

@@ -76,7 +76,7 @@ function showValue(text, old = text, depth = 0) {
   return [Object.assign(item, { pathLabel: labelOf(now.key) })];
 }
 
-// `now` and `before` are the parsed forms of the two texts, which have the same key.
+// `now` and `before` are the parsed forms of `text` and `old`, which have the same key.
 function showAfterKey(text, old, now, before, depth) {
   const isSameGroup = now.items && before.items && now.head === before.head;
   if (isSameGroup && depth < MAX_DEPTH && (text === old || now.items.join(", ") !== before.items.join(", ")))

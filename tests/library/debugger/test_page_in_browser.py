@@ -249,7 +249,7 @@ def test_the_first_leads_code_is_near_the_top_even_in_a_long_handler(opened):
     top = page.locator(".frame").bounding_box()["y"]
     for line in (page.locator("mark").first, page.locator("mark").last, page.locator(".changed").last):
         expect(line).to_be_in_viewport(ratio=0.9)
-        assert line.bounding_box()["y"] - top < 480
+        assert line.bounding_box()["y"] - top < 500
 
 
 def test_the_users_text_stays_text(opened):
