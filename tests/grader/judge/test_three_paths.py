@@ -97,7 +97,7 @@ def points_from_each_path(cells, folder, hash_seed):
     with notebook_with(cells, folder, hash_seed) as notebook:
         in_notebook = int(notebook.run("check('lab06', Store)").result)
         solution = exported_from(notebook)
-    report = python("-m", "ds101", "check", "lab06", saved(cells, folder), hash_seed=hash_seed + 1)
+    report = python("-m", "ds101", "check", "lab06", saved(cells, folder), "--verbose", hash_seed=hash_seed + 1)
     grade = judge_question(STORE_QUESTION, solution, Limits())
     assert not grade.reason
     return in_notebook, int(report.split()[1]), grade.points

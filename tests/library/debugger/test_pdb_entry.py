@@ -97,7 +97,7 @@ def test_the_command_writes_the_debugger_and_enters_pdb_through_a_pipe(tmp_path,
     first = run("--debugger", "run.html")
     assert (first.returncode, first.stderr) == (1, "")
     assert "data-tape" in (tmp_path / "run.html").read_text(encoding="utf-8")
-    (step,) = re.findall(r"--replay last --pdb (\d+)", first.stdout)
+    (step,) = re.findall(r"--pdb (\d+) to stop in pdb", first.stdout)
     second = run("--pdb", step, keys="n\np 'answer', answer\nc\n")
     assert (second.returncode, second.stderr) == (1, "")
     assert "-> answer = 6 * 7" in second.stdout
