@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from enum import Enum
 from functools import partial
@@ -383,10 +384,13 @@ def test_a_counterexample_has_no_irrelevant_steps() -> None:
     text_report = judge("lab05", mutant.parts()[0], worlds=frozenset({"orders"})).text()
     assert "The message sent at n1.1 (time 1) was received at n2.1 (time 1)." in text_report
     assert [line.split(maxsplit=1) for line in text_report.splitlines() if line[:4].strip().isdigit()] == [
-        ["1", "n1        “n1.1 sends to n2: time 1”"],
-        ["2", "n1 → n2   Message(event='n1.1', stamp=1)"],
-        ["3", "n2        “n2.1 receives n1.1: time 1”"],
+        ["1", "n1        starts"],
+        ["2", "n2        starts"],
+        ["3", "n3        starts"],
+        ["4", "c1 → n1   send a message(to='n2')"],
+        ["5", "n1 → n2   Message(event='n1.1', stamp=1)"],
     ]
+    assert re.findall("“(.*)”", text_report) == ["n1.1 sends to n2: time 1", "n2.1 receives n1.1: time 1"]
 
 
 @pytest.mark.slow
