@@ -25,8 +25,10 @@ from typing import Any, NamedTuple, TypeVar
 
 from ds101.explorer.shared_variables import Contents, Reach, Variable, entries, is_special
 from ds101.explorer.substitutes import (
+    DATE_READERS,
     HIGHEST,
     MODULES,
+    TYPE,
     Reading,
     Readings,
     import_substitute,
@@ -128,10 +130,11 @@ class OutsideInputs:
             self._note_changes()
             return result, None
         real_import = builtins.__import__
+        forced, _, only = probe or Probe(None, {})
         try:
             builtins.__import__ = import_substitute if may_import else real_import
             self._swap(install=True)
-            with Readings(*((probe.forced, probe.only) if probe else ())) as readings:
+            with Readings(forced, only, tuple(self._reach.files)) as readings:
                 return run(), readings
         finally:
             builtins.__import__ = real_import
@@ -146,6 +149,12 @@ class OutsideInputs:
                 if key in pairs and value is pairs[key][not install]:
                     contents[key] = pairs[key][install]
             variable.write(contents)
+        if not self.names.isdisjoint(DATE_READERS):
+            for namespace in self._reach.type_users.values():
+                if install:
+                    namespace.setdefault("type", TYPE)
+                elif namespace.get("type") is TYPE:
+                    del namespace["type"]
 
     def _note_changes(self) -> None:
         for cache, known_size in self._cache_sizes.items():

@@ -90,17 +90,21 @@ class Reach:
     Attributes:
         variables: The places that hold values.
         names: The global and attribute names that the code uses.
+        files: The files and cells that hold the code.
         imports: The modules that its functions import when they run.
         numbers: The numbers that occur in the code or in its named constants.
         caches: The functions that `functools.lru_cache` has wrapped.
+        type_users: The globals of the functions that use the built-in `type`, by ID.
     """
 
     def __init__(self, root: Any) -> None:
         self.variables: list[Variable] = []
         self.names: set[str] = set()
+        self.files: dict[str, None] = {}
         self.imports: set[str] = set()
         self.numbers: dict[float, None] = {}
         self.caches: list[Any] = []
+        self.type_users: dict[int, dict[str, Any]] = {}
         self._identities: dict[Any, Any] = {}  # The values keep the objects alive, so that no ID is reused.
         self.add(root, "a value that the nodes share")
 
@@ -193,6 +197,7 @@ class Reach:
             return
         names = names_used_by(code)
         self.names |= names
+        self.files[code.co_filename] = None
         self.imports.update(_imports(code))
         constants = tuple(_constants(code))
         yield constants, ""
@@ -233,6 +238,8 @@ class Reach:
 
         value = namespace.get(name)
         is_builtin = name not in namespace and hasattr(builtins, name)
+        if is_builtin and name == "type":
+            self.type_users[id(namespace)] = namespace
         if isinstance(value, type) and _is_users_class(value):  # The name of a class is not assigned again.
             yield value, ""
         elif not is_builtin and self._is_new((id(namespace), name), namespace):

@@ -14,6 +14,7 @@ thread, a substitute behaves like the real object.
 from __future__ import annotations
 
 import builtins
+import copyreg
 import datetime
 import io
 import os
@@ -28,6 +29,7 @@ from operator import length_hint
 from types import BuiltinMethodType, FrameType, FunctionType, MethodType, MethodWrapperType, ModuleType
 from typing import Any, Literal, NamedTuple
 
+from ds101.explorer.reading_flow import decides_a_condition
 from ds101.explorer.shared_variables import is_users_code
 from ds101.model.source_location import SourceLocation
 
@@ -36,9 +38,10 @@ Kind = Literal["clock", "random", "variable"]
 HIGHEST = 10**10  # As seconds, this is three centuries. As a draw, it stands for the highest possible outcome.
 MAX_FORCED = 8  # Later readings in a run are not forced, so a loop that waits for another value still ends.
 MODULES = frozenset({"time", "timeit", "datetime", "random", "os", "uuid", "secrets", "numpy", "numpy.random"})
+DATE_READERS = ("now", "utcnow", "today")
 # These modules and classes have many other uses, so they need a substitute only if the code has one of these names.
 _NEEDED_FOR = {
-    **dict.fromkeys(("datetime", "date"), ("now", "utcnow", "today")),
+    **dict.fromkeys(("datetime", "date"), DATE_READERS),
     "os": ("urandom",),
     "numpy": ("random",),
 }
@@ -73,14 +76,15 @@ class Readings:
         forced: A number that determines the readings: seconds by which a clock is off, the outcome of a draw, or the
             next item of an iterator. If it is None, the readings are real.
         only: If given, the only reading that is forced.
+        files: The files and cells that hold the user's code.
 
     Attributes:
         taken: The readings so far.
-        unforceable: A reading for which no other value can be made up, if there was one.
+        unforceable: A reading that probes cannot clear, because it decides a condition or has no other values to try.
     """
 
-    def __init__(self, forced: float | None = None, only: Reading | None = None) -> None:
-        self.forced, self.only = forced, only
+    def __init__(self, forced: float | None = None, only: Reading | None = None, files: tuple[str, ...] = ()) -> None:
+        self.forced, self.only, self.files = forced, only, files
         self.taken: list[Reading] = []
         self.unforceable: Reading | None = None
         self.seeded: set[int] = set()  # The IDs of the generators that this run has seeded, which are predictable.
@@ -101,6 +105,8 @@ class Readings:
             frame = frame.f_back
         reading = Reading(kind, source, (frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name))
         self.taken.append(reading)
+        if self.forced is None and self.unforceable is None and decides_a_condition(frame, self.files):
+            self.unforceable = reading
         return self.forced if self.only in (None, reading) else None
 
     def clock_offset(self, source: str) -> float:
@@ -196,6 +202,31 @@ class _IteratorSubstitute(Substitute):
         return self.__getattr__("__next__")()
 
 
+class _ClassSubstitute(Substitute, type):
+    """A substitute that is itself a class, as a `case` pattern requires."""
+
+    def __new__(cls, name: str, bases: tuple[type, ...], namespace: dict[str, Any]) -> Any:
+        real_bases = tuple(vars(base).get("_real", base) for base in bases)
+        return type(name, real_bases, namespace) if bases else type.__new__(cls, name, (), namespace)
+
+    __init__ = type.__init__  # The attributes are in the namespace of the class.
+
+
+class _TypeSubstitute(Substitute):
+    """A replacement for `type` that returns substitutes, so that `type(value) is datetime` remains true."""
+
+    def __call__(self, *arguments: Any, **keywords: Any) -> Any:
+        cls = type(*arguments, **keywords)
+        return self if cls is type else _DATE_CLASSES.get(cls, cls)
+
+
+TYPE = _TypeSubstitute(type, "type")
+_DATE_CLASSES: dict[type, type] = {
+    cls: _ClassSubstitute(cls.__name__, (), {"_real": cls, "_name": ""}) for cls in (datetime.datetime, datetime.date)
+}
+copyreg.pickle(_ClassSubstitute, lambda substitute: (substitute_for, (substitute._real,)))
+
+
 def substitute_for(value: Any, name: str = "") -> Any:
     """Return a substitute for a value that gives access to an outside input, or else the value itself.
 
@@ -214,11 +245,12 @@ def substitute_for(value: Any, name: str = "") -> Any:
         parts = (value.func, *value.args)
         replaced = substitute_for(parts, name)
         return value if replaced is parts else partial(*replaced, **value.keywords)
+    if kind is type and value in _DATE_CLASSES:
+        return _DATE_CLASSES[value]
     if _is_iterator(value):
         return _IteratorSubstitute(value, name)
     is_module = kind is ModuleType and value.__name__ in MODULES
-    is_calendar = value is datetime.datetime or value is datetime.date
-    return Substitute(value, name) if is_module or is_calendar or _is_generator(value) or _reader_of(value) else value
+    return Substitute(value, name) if is_module or _is_generator(value) or _reader_of(value) else value
 
 
 def needs_substitute(value: Any, names: set[str]) -> bool:
@@ -275,7 +307,7 @@ def _reader_of(function: Any) -> Reader | None:
     if owner is time:
         return _clock if name in _CLOCKS else _calendar if name in _CALENDARS else None
     if owner is datetime.datetime or owner is datetime.date:
-        return _date if name in ("now", "utcnow", "today") else None
+        return _date if name in DATE_READERS else None
     if _is_generator(owner):
         return _draw if isinstance(owner, random.Random) else _unforceable
     if _is_iterator(owner):

@@ -12,6 +12,7 @@ import sysconfig
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from functools import cache
+from importlib.util import find_spec
 
 import pytest
 from paths import ROOT
@@ -115,6 +116,7 @@ REQUIREMENTS = {
     "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
     "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
     **{f".venv-{version}": other_python(version) for version in ("3.11", "3.12", "3.13", "3.14", "3.15")},
+    "numpy": condition(find_spec("numpy") is not None, "NumPy"),
     "pidfds": Requirement(pidfd_problem),
     "sock_diag": Requirement(sock_diag_problem),
     "kernel encryption": Requirement(kernel_encryption_problem, is_installed_in_ci=True),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import random
+import runpy
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -201,6 +202,66 @@ def test_an_input_that_does_not_affect_the_node_changes_no_verdict(setup: str, b
     assert (result.verdict, result.states, result.handler_runs) == (Verdict.HOLDS, 4, 4)
 
 
+def search_file(folder: Path, body: str) -> Exploration:
+    """Search with an action whose source is available, as it is in a script or a notebook."""
+    lines = body.replace("\n", "\n    ")
+    path = folder / "action.py"
+    path.write_text(f"{HELPERS}\ndef action(self):\n    {lines}\n")
+    return search(runpy.run_path(str(path))["action"])
+
+
+HELPERS = """
+import random, time
+from datetime import date, datetime
+def roll(): return int(random.random() * 1000)
+def is_unlucky(number): return number * 7 == 3500
+def note(node, text): node.log(text)
+def logged(node, at, value):
+    node.log(at)
+    return value
+"""
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "return int(random.random() * 1000) == 500",
+        "return time.strftime('%H:%M:%S') == '03:17:05'",
+        "return (datetime\n.now()\n.isoformat()).startswith('2077-03-05')",
+        "return is_unlucky(number=roll())",
+        "if roll() != 500: return\nself.value = 1",
+        "first, second = roll(), 1\nif first == 500: self.cancel_timer(None)",
+        "rolls = [roll() for _ in range(2)]\nreturn 500 in rolls",
+        "assert roll() != 500",
+        "match roll():\n    case 500: return True",
+        "day = datetime(2200, 1, 1)\nreturn type(day) is datetime and datetime.now() > day",
+    ],
+)
+def test_a_condition_on_a_computed_reading_makes_the_search_inconclusive(tmp_path: Path, body: str):
+    result = search_file(tmp_path, body)
+    assert result.verdict is Verdict.INCONCLUSIVE
+    assert "action.py, line" in result.why
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "if roll() == 500: note(self, 'sampled')",
+        "if roll() != 500: return\nself.log('sampled')",
+        "note(self, 'late' if time.time() > 7e9 else 'early')",
+        "words = ['tick']\nif time.time() > 7e9: words.append('late')\nself.log(' '.join(words))",
+        "value = time.time()\nself.log(value)\nvalue = self.ticks\nreturn value == 7",
+        "return logged(self, time.time(), self.ticks) == 7",
+        "began = time.monotonic()\nassert time.monotonic() >= began",
+        "self.log(datetime.now())\nreturn type(date(2020, 1, 1)) is not date or type(int) is not type",
+        "match datetime.now():\n    case datetime(): self.log('a date')",
+        "class Day(date): pass\nself.log(date.today())\nself.kind = date\nreturn Day(2020, 1, 1).year != 2020",
+    ],
+)
+def test_a_condition_that_only_decides_what_is_logged_changes_no_verdict(tmp_path: Path, body: str):
+    assert search_file(tmp_path, body).verdict is Verdict.HOLDS
+
+
 def test_the_reason_names_the_line_and_the_remedy():
     def is_late(node: Node) -> bool:
         node.log(time.monotonic())
@@ -237,8 +298,8 @@ def test_a_class_from_an_anonymous_namespace_is_searched_too():
     assert "time.time()" in search(lambda _: lease.expired()).why
 
 
+@pytest.mark.needs("numpy")
 def test_a_draw_from_numpy_is_reported():
-    pytest.importorskip("numpy")
     assert "NumPy's rand()" in search(compiled("import numpy as np", "return np.random.rand() < 1e-9")).why
     seeded = compiled("import numpy as np", "return np.random.default_rng(1).random() < 1e-9")
     assert search(seeded).verdict is Verdict.HOLDS
