@@ -55,3 +55,9 @@ class PartialSocket(socket.socket):
             return
         if not writable:
             raise TimeoutError("timed out")
+
+
+# Python's error messages quote these names, and a student knows only `socket.socket`.
+PartialSocket.__module__ = PartialSocket.__name__ = PartialSocket.__qualname__ = "socket"
+for _method in (PartialSocket.accept, PartialSocket.send, PartialSocket.sendall):
+    _method.__qualname__ = f"socket.{_method.__name__}"

@@ -80,3 +80,12 @@ def test_serve_gets_connections_that_send_partially():
 
     with running(serve) as address, socket.create_connection(address, 30) as client, client.makefile("rb") as stream:
         assert 0 < len(stream.read()) <= MAX_SEND
+
+
+def test_errors_name_only_the_standard_class(pair):
+    sender, _ = pair
+    assert repr(sender).startswith("<socket.socket ")
+    with pytest.raises(AttributeError, match=r"^'socket' object"):
+        sender.read()
+    with pytest.raises(TypeError, match=r"^socket\.sendall\(\)"):
+        sender.sendall()
