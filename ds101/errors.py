@@ -69,13 +69,15 @@ class Mistake(Ds101Error, TypeError):
 
     Attributes:
         subject: The name of the message or timer type that has no handler or is defined twice, if there is one.
+        is_located: Whether the message shows the user's line between the problem and the remedy.
     """
 
     crash_kind = CrashKind.MISTAKE
 
-    def __init__(self, *args: object, subject: str = "") -> None:
+    def __init__(self, *args: object, subject: str = "", is_located: bool = False) -> None:
         super().__init__(*args)
         self.subject = subject
+        self.is_located = is_located
 
 
 class Unreachable(Ds101Error, ConnectionError):

@@ -129,6 +129,8 @@ def _combined_reports(
                 earlier = _combine(earlier, checker.report())
             if len(earlier.asked) == len(wanted):
                 break
+        if len(earlier.asked) < len(wanted) and (not earlier.first or earlier.findings[earlier.first].to_do):
+            loader.raise_if_rejected()  # The report would leave out this task, and send the student on to a later one.
         if not earlier.asked:
             missing = dict.fromkeys(name for prop in wanted for name in prop.needs if name not in task.parts)
             raise Mistake(" ".join([f"The file does not define {', '.join(missing)}.", *loader.errors[:1]]))

@@ -42,6 +42,7 @@ class Loader:
     def __init__(self, lab: str, cells: Sequence[Cell], name: str) -> None:
         self.lab, self._cells, self._name = find_lab(lab), cells, name
         self.errors: list[str] = []
+        self._rejected: dict[str, Mistake] = {}  # By the name of the part whose class statement failed.
         self._skipped: list[str] = []
         self._rest = ""  # The code that has not been reached yet.
         self._module = ModuleType("__main__")
@@ -96,9 +97,16 @@ class Loader:
                 discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
         return tuple(parts[name] for name in self.lab.parts if name in parts)
 
+    def raise_if_rejected(self) -> None:
+        """Raise the first mistake that has kept one of the lab's parts from being defined, if there is one."""
+        for name, mistake in self._rejected.items():
+            if name not in self._names:
+                raise mistake
+
     def _parts(self) -> dict[str, Any]:
         parts = {name: self._names[name] for name in self.lab.parts if name in self._names}
         if not parts:
+            self.raise_if_rejected()
             advice = self.errors[0] if self.errors else "Check that it is the right file."
             raise Mistake(f"{self._name} defines none of {', '.join(self.lab.parts)}. {advice}")
         return parts
@@ -133,6 +141,10 @@ class Loader:
                 self._execute(cell, statement)
         except (Exception, SystemExit) as error:
             message = f"{cell.name}, line {statement.lineno}: {type(error).__name__}: {str(error).rstrip('.')}."
+            if isinstance(error, Mistake) and error.is_located:
+                message = str(error)
+                if isinstance(statement, ast.ClassDef) and statement.name in self.lab.parts:
+                    self._rejected[statement.name] = error
             if not cell.in_notebook and isinstance(statement, DEFINITIONS + IMPORTS):
                 raise Mistake(message) from None
             self.errors.append(f"{message} The rest of the cell was not run." if cell.in_notebook else message)

@@ -25,7 +25,7 @@ from typing import Any, ClassVar, Protocol, TypeVar
 
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer
-from ds101.model.node_validation import RESERVED_NAMES, check_member, check_signature
+from ds101.model.node_validation import RESERVED_NAMES, check_member, check_signature, mistake_at
 from ds101.model.source_location import current_user_line, format_line_of, note_definition
 from ds101.model.state import IMMUTABLE, check_copyable, find_alias, own_slots
 from ds101.model.storage import Storage
@@ -66,15 +66,17 @@ def on(*events: Any) -> Callable[[Handler], Handler]:
     """
     for event in events:
         if isinstance(event, FunctionType):
-            raise Mistake(
-                f"@on above {event.__name__} needs a message or timer class. Write @on(YourMessage). "
-                f"It is in {format_line_of(event.__code__)}"
-            )
+            problem = f"@on above {event.__name__} needs a message or timer class."
+            raise mistake_at(problem, format_line_of(event.__code__), "Write @on(YourMessage).")
         if not (isinstance(event, type) and issubclass(event, Message | Timer)):
             name = getattr(event, "__name__", repr(event))
-            raise Mistake(f"@on({name}) is invalid, because {name} is not a subclass of Message or Timer.")
+            raise mistake_at(
+                f"@on({name}) is invalid, because {name} is not a subclass of Message or Timer.",
+                current_user_line(),
+                "Name a message or timer class, without quotes or parentheses, as in @on(YourMessage).",
+            )
     if not events:
-        raise Mistake(f"@on() needs a message or timer class. Write @on(YourMessage). It is in {current_user_line()}")
+        raise mistake_at("@on() needs a message or timer class.", current_user_line(), "Write @on(YourMessage).")
 
     def mark(handler: Handler) -> Handler:
         registered = getattr(handler, "__ds101_events__", ())
@@ -283,10 +285,9 @@ def _remove_slots(cls: type[Node]) -> None:
 
 
 def _advice_on_second_handler(cls: type[Node], first: str, second: str) -> str:
-    where = f"It is in {format_line_of(getattr(cls, second).__code__)}"
     if first in vars(cls):
-        return f"If {second} is meant for another type, correct its @on. {where}"
-    return f"If {second} is meant to replace the inherited handler, rename it to {first}. {where}"
+        return f"Remove one. If {second} is meant for another type, correct its @on."
+    return f"Remove one. If {second} is meant to replace the inherited handler, rename it to {first}."
 
 
 def _handlers_by_event(cls: type[Node]) -> dict[type, str]:
@@ -302,8 +303,9 @@ def _handlers_by_event(cls: type[Node]) -> dict[type, str]:
         check_signature(cls, name, handled)
         for event in handled:
             if handlers.setdefault(event, name) != name:
-                raise Mistake(
-                    f"{cls.__name__} has two handlers for {event.__name__}: {handlers[event]} and {name}. Remove one. "
-                    + _advice_on_second_handler(cls, handlers[event], name)
+                raise mistake_at(
+                    f"{cls.__name__} has two handlers for {event.__name__}: {handlers[event]} and {name}.",
+                    format_line_of(getattr(cls, name).__code__),
+                    _advice_on_second_handler(cls, handlers[event], name),
                 )
     return handlers

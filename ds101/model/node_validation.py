@@ -12,13 +12,18 @@ from typing import Any
 from ds101.errors import Mistake
 from ds101.model.annotations import signature_of
 from ds101.model.messages import Timer
-from ds101.model.source_location import format_line_of
+from ds101.model.source_location import format_def_line, format_line_of, format_location
 
 RESERVED_NAMES = frozenset(
     {"id", "peers", "random", "storage", "send", "broadcast", "set_timer", "cancel_timer", "now", "log"}
 )
 _SUSPENDS = inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 _GLOBAL_ASSIGNMENTS = frozenset({dis.opmap["STORE_GLOBAL"], dis.opmap["DELETE_GLOBAL"]})
+
+
+def mistake_at(problem: str, where: str, remedy: str) -> Mistake:
+    """Return an error that has the problem, the user's line and the remedy on one line each."""
+    return Mistake(f"{problem}\n  {where}\n{remedy}", is_located=True)
 
 
 def check_signature(cls: type, name: str, events: Sequence[type]) -> None:
@@ -30,9 +35,11 @@ def check_signature(cls: type, name: str, events: Sequence[type]) -> None:
     for event in events:
         parameters = ("self", "timer") if issubclass(event, Timer) else ("self", "message", "sender")
         if not _can_bind(handler, len(parameters)):
-            raise Mistake(
+            raise mistake_at(
                 f"{cls.__name__}.{name} handles {event.__name__}, so its signature must be "
-                f"`def {name}({', '.join(parameters)})`. It is defined in {format_line_of(handler.__code__)}"
+                f"`def {name}({', '.join(parameters)})`.",
+                format_def_line(handler.__code__),
+                "Correct the parameters, or the type in its @on.",
             )
 
 
@@ -46,13 +53,22 @@ def _can_bind(function: FunctionType, arguments: int) -> bool:
 
 
 def _check_synchronous(cls: type, function: FunctionType, role: str) -> None:
-    if function.__code__.co_flags & _SUSPENDS:
-        raise Mistake(
-            f"{cls.__name__}.{function.__name__} uses async or yield, but {role} must run to completion. "
-            "To wait for something, send a message or set a timer, and then return. "
-            "Only self.send(receiver, message) sends a message. "
-            f"The method is defined in {format_line_of(function.__code__)}"
-        )
+    code = function.__code__
+    if not code.co_flags & _SUSPENDS:
+        return
+    if code.co_flags & inspect.CO_GENERATOR:
+        yields = (each.positions for each in dis.get_instructions(code) if each.opname == "YIELD_VALUE")
+        line = next((position.lineno for position in yields if position), None) or code.co_firstlineno
+        where = format_location((code.co_filename, line, code.co_name))
+        remedy = "Remove `yield`. Send a message with `self.send(receiver, message)`."
+    else:
+        where = format_def_line(code)
+        remedy = "Remove `async` and `await`."
+    raise mistake_at(
+        f"{cls.__name__}.{function.__name__} uses async or yield, but {role} must run to completion.",
+        where,
+        f"{remedy} To wait for something, set a timer and return.",
+    )
 
 
 def _can_call_without_arguments(method: Any) -> bool:
@@ -67,9 +83,10 @@ def _can_call_without_arguments(method: Any) -> bool:
 def _check_start(cls: type, start: FunctionType) -> None:
     _check_synchronous(cls, start, "start")
     if not _can_call_without_arguments(start):
-        raise Mistake(
-            f"{cls.__name__}.start is called without arguments, so its signature must be `def start(self)`. "
-            f"It is defined in {format_line_of(start.__code__)}"
+        raise mistake_at(
+            f"{cls.__name__}.start is called without arguments, so its signature must be `def start(self)`.",
+            format_def_line(start.__code__),
+            "Remove the other parameters. A node finds its name in self.id and the other names in self.peers.",
         )
 
 

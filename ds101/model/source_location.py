@@ -70,6 +70,13 @@ def format_line_of(code: CodeType) -> str:
     return format_location((code.co_filename, code.co_firstlineno, code.co_name))
 
 
+def format_def_line(code: CodeType) -> str:
+    """Format the location of a function's `def`, which follows its first line if it has decorators."""
+    lines = enumerate(linecache.getlines(code.co_filename)[code.co_firstlineno - 1 :], start=code.co_firstlineno)
+    line = next((number for number, text in lines if text.lstrip().startswith(("def ", "async "))), code.co_firstlineno)
+    return format_location((code.co_filename, line, code.co_name))
+
+
 def note_definition(cls: type) -> None:
     """Remember the line of a user's class statement, which Python 3.11 does not. Call this in `__init_subclass__`."""
     frame: FrameType | None = sys._getframe(1)

@@ -93,7 +93,8 @@ def outgoing(receivers: Sequence[Any], message: object, nodes: Collection[str]) 
             raise Mistake(f"{message.__name__} is a class. Send an instance of it, as in {message.__name__}(...).")
         raise Mistake(
             f"{message!r} can't be sent, because it is not a Message. "
-            "Define `class Name(Message): ...` and send an instance of it."
+            "Define `class Name(Message): ...` and send an instance of it.",
+            subject=type(message).__name__,
         )
     for to in receivers:
         if not isinstance(to, str) or (to not in nodes and not is_client(to)):

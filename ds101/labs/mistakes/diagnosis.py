@@ -8,20 +8,24 @@ from dataclasses import replace
 
 from ds101.checks.result import CheckResult, Requirement
 from ds101.errors import Crash, CrashKind, Mistake
+from ds101.event import Event
 from ds101.labs.mistakes.finding import FINDINGS, Finding, Symptom
 from ds101.labs.mistakes.inspection import blocking_call, findings_in
 from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Lab, Parts, Property
+from ds101.labs.stages.extra_messages import IGNORED
 from ds101.model.code_transfer import walk
 from ds101.model.node import Node
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 from ds101.world.blocking import BlockingCalls, count_call, intercepting
+from ds101.world.effects import is_client
 
 NO_SLIPS = Requirement("A solution follows the rules for nodes.", "Fix this mistake first.")
 WARNING = "Warning: "
 # Without its symptom, such a finding is normal: no node handles every type, for example.
 SILENT = (Symptom.REJECTED, Symptom.ABSTRACT)
+INERT = (Symptom.ANY, Symptom.SWALLOWED, Symptom.UNSENT, Symptom.UNRECOGNIZED)  # The node seems to do nothing.
 
 
 class Diagnosis:
@@ -118,7 +122,7 @@ def _explains(finding: Finding, prop: Property, result: CheckResult) -> bool:
         return result.verdict is Verdict.BROKEN or result.unseen
     if result.verdict is not Verdict.BROKEN:
         # A node that never acts exercises no property. Any other inconclusive result has a cause of its own.
-        return result.unseen and finding.symptom in (Symptom.ANY, Symptom.SWALLOWED, Symptom.UNSENT)
+        return result.unseen and finding.symptom in INERT
     if crash := _crash_of(result):
         return _explains_crash(finding, crash)
     match finding.symptom:
@@ -127,6 +131,8 @@ def _explains(finding: Finding, prop: Property, result: CheckResult) -> bool:
             return not events or any(each.kind in ("deliver", "fire") and each.type == finding.event for each in events)
         case Symptom.UNSENT:
             return result.trace is None or _was_not_sent(finding, result.trace)
+        case Symptom.UNRECOGNIZED:
+            return any(_is_unrecognized(finding.event, event) for event in result.trace or ())
         case Symptom.BLOCKED:
             return bool(result.replay) and ReplayLine.parse(prop, result.replay).runtime is Runtime.PROCESSES
     return finding.symptom is Symptom.ANY
@@ -134,13 +140,20 @@ def _explains(finding: Finding, prop: Property, result: CheckResult) -> bool:
 
 def _explains_crash(finding: Finding, crash: Crash) -> bool:
     match finding.symptom:
-        case Symptom.CLASH:
+        case Symptom.CLASH | Symptom.UNRECOGNIZED:
             return crash.kind in (CrashKind.MISTAKE, CrashKind.NO_HANDLER, CrashKind.ILL_TYPED)
         case Symptom.REJECTED | Symptom.SWALLOWED:
             return crash.subject == finding.event
         case Symptom.ABSTRACT:
             return crash.exception == NotImplementedError.__name__ and crash.location is None
     return finding.symptom is Symptom.ANY
+
+
+def _is_unrecognized(kind: str, event: Event) -> bool:
+    """Return whether an event sends a message of this type to a receiver that knows only the lab's class."""
+    if event.kind == "log":
+        return event.detail.startswith(f"{IGNORED}{kind} ")
+    return event.kind == "send" and event.type == kind and is_client(event.dst)
 
 
 def _was_not_sent(finding: Finding, trace: Trace) -> bool:

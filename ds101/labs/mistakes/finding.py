@@ -17,7 +17,8 @@ class Symptom(StrEnum):
     ANY = auto()  # Some of the student's code never runs, which can cause any failure.
     STALE = auto()  # An old version of a class runs, which may even be the unwritten template.
     CLASH = auto()  # The library rejected the nodes, because two classes have one name.
-    REJECTED = auto()  # The library rejected a message or timer of the type, because it has no handler.
+    UNRECOGNIZED = auto()  # The same, or else a client or a test node was sent the student's copy of its type.
+    REJECTED = auto()  # The library rejected an object of the type, which has no handler or is not a message.
     SWALLOWED = auto()  # The same, or else the event reached a stub that ignored it.
     UNSENT = auto()  # One of the triggers was handled without sending a message of the type.
     ABSTRACT = auto()  # A method that the student must override raised `NotImplementedError`.

@@ -110,6 +110,25 @@ def missing_overrides(source: Source) -> Iterator[Finding]:
                 )
 
 
+def replaced_handlers(source: Source) -> Iterator[Finding]:
+    """Find handlers that are lost because a later method of their class has the same name."""
+    handled = {event.__name__ for event in source.part.__ds101_handlers__}
+    for method in source.methods():
+        classes = ast.walk(source.module(method.value.__code__.co_filename))
+        body = next((each.body for each in classes if isinstance(each, ast.ClassDef) and method.tree in each.body), [])
+        namesakes = (each for each in body if isinstance(each, ast.FunctionDef) and each.name == method.name)
+        for decorator in (decorator for each in namesakes for decorator in each.decorator_list):
+            match decorator:
+                case ast.Call(ast.Name("on"), [ast.Name(name), *_]) if name not in handled:
+                    yield Finding(
+                        Symptom.SWALLOWED,
+                        f"The handler for {name} is lost, because a later method is also called {method.name}.",
+                        method.at(method.tree),
+                        "Give the two methods different names.",
+                        name,
+                    )
+
+
 def missing_handlers(source: Source, required: Collection[str] | None) -> Iterator[Finding]:
     """Find the types that have no handler, each with the method that was probably meant to handle it.
 

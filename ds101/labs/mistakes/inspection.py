@@ -11,9 +11,15 @@ from dataclasses import fields
 from typing import Any
 
 from ds101.labs.mistakes.finding import Finding, Symptom
-from ds101.labs.mistakes.handlers import misplaced_methods, missing_handlers, missing_overrides, misspelled_overrides
+from ds101.labs.mistakes.handlers import (
+    misplaced_methods,
+    missing_handlers,
+    missing_overrides,
+    misspelled_overrides,
+    replaced_handlers,
+)
 from ds101.labs.mistakes.returns import returned_messages
-from ds101.labs.mistakes.source import Function, Source, is_students
+from ds101.labs.mistakes.source import Function, Source, is_event, is_students
 from ds101.model.node import Node
 from ds101.model.source_location import SourceLocation, definition_of
 from ds101.world.blocking import blocking_name
@@ -34,6 +40,7 @@ def findings_in(part: type[Node], lab: str, required: Collection[str] | None) ->
         *misplaced_methods(source),
         *misspelled_overrides(source),
         *missing_overrides(source),
+        *replaced_handlers(source),
         *missing_handlers(source, required),
         *returned_messages(source),
         *_blocking_calls(source),
@@ -89,16 +96,32 @@ def _called_name(callee: ast.expr, function: Function) -> str:
 
 def _redefined_types(source: Source) -> Iterator[Finding]:
     for event in filter(is_students, source.events):
-        name = event.__name__
-        if given := source.given.get(name):
-            # A faithful copy works as long as no run also uses the original.
-            is_faithful = [field.name for field in fields(event)] == [field.name for field in fields(given)]
-            yield Finding(
-                Symptom.CLASH if is_faithful else Symptom.ANY,
-                f"Your code defines {name} again, but the lab already has a class of that name.",
-                definition_of(event),
-                f"Delete your class, and import the lab's with `from ds101.labs.{source.lab} import {name}`.",
-            )
+        if given := source.given.get(event.__name__):
+            # A faithful copy works as long as only the student's own nodes use the type.
+            if [field.name for field in fields(event)] != [field.name for field in fields(given)]:
+                symptom = Symptom.ANY
+            else:
+                symptom = Symptom.CLASH if event in source.part.__ds101_handlers__ else Symptom.UNRECOGNIZED
+            yield _redefinition(source, event.__name__, symptom, definition_of(event))
+    for function in source.functions:  # A dataclass or a named tuple may have taken the name of a message.
+        for node in ast.walk(function.tree):
+            match node:
+                case ast.Call(ast.Name(name) as callee) if name in source.given and _is_plain(function.resolve(callee)):
+                    yield _redefinition(source, name, Symptom.REJECTED, function.at(node))
+
+
+def _is_plain(value: object) -> bool:
+    return isinstance(value, type) and not is_event(value)
+
+
+def _redefinition(source: Source, name: str, symptom: Symptom, location: SourceLocation | None) -> Finding:
+    return Finding(
+        symptom,
+        f"Your code defines {name} again, but the lab already has a class of that name.",
+        location,
+        f"Delete your class, and import the lab's with `from ds101.labs.{source.lab} import {name}`.",
+        name,
+    )
 
 
 def _stale_classes(source: Source) -> Iterator[Finding]:

@@ -1,5 +1,6 @@
 """A beginner's mistake gets three lines in every lab, a harmless one gets a warning, and a logic bug gets neither."""
 
+import json
 import time
 from contextlib import closing
 
@@ -10,6 +11,7 @@ from beginner_mistakes import Reference
 from autograder.mutants import reference
 from ds101 import Message, Mistake, Node, on
 from ds101.labs.checking import check, reports
+from ds101.labs.file_check import check_file
 from ds101.labs.mistakes.diagnosis import SILENT
 from ds101.labs.mistakes.inspection import findings_in
 from ds101.labs.specification import Effort, find_lab
@@ -180,9 +182,48 @@ def test_a_misspelled_override_of_a_handler_is_named_when_the_class_is_defined()
         def on_request(self, ping, sender):
             pass
 
-    with pytest.raises(Mistake, match=r"rename it to on_request\. It is in test_beginner_mistakes\.py, line"):
+    with pytest.raises(Mistake, match=r"test_beginner_mistakes\.py, line .*\n.*rename it to on_request\."):
 
         class Derived(Base):
             @on(Ping)
             def on_requst(self, ping, sender):
                 pass
+
+
+STORE = """
+from ds101 import Message, on
+from ds101.labs import NotYet, check
+from ds101.labs.lab06 import Read, Server, Text, Write, Written
+{}
+class Store(Server):
+    @on(Write)
+    def write(self, request, holder):
+        self.storage["text"] = request.text
+        self.send(holder, Written(request.client))
+
+    @on(Read)
+    def read(self, request, client):
+        self.send(client, Text(self.storage.get("text", "")))
+"""
+
+
+@pytest.mark.parametrize(
+    ("source", "says"),
+    [
+        (STORE.format("class Written(Message): client: str"), "defines Written again"),
+        (STORE.format("import collections; Text = collections.namedtuple('Text', 'text')"), "defines Text again"),
+        (STORE.format("").replace("def read", "def write"), "a later method is also called write"),
+    ],
+)
+def test_a_name_that_is_used_twice_is_named(checked, source, says):
+    problem, _, _ = explanation(checked("lab06", "Store", source)).headline.splitlines()
+    assert says in problem
+
+
+def test_a_notebook_whose_class_is_rejected_gets_three_lines_instead_of_the_next_task(tmp_path):
+    later = "class LockService(Server):\n    def start(self): raise NotYet"
+    cells = (STORE.format("").replace("@on(Read)", "@on"), "check('lab06', Store)", later)
+    path = tmp_path / "solution.ipynb"
+    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": cell} for cell in cells]}))
+    with pytest.raises(Mistake, match=r"^@on above read .*\n.*line 12, in read:  @on\nWrite @on\(YourMessage\)\.$"):
+        check_file("lab06", path, "", IN_MEMORY)

@@ -185,15 +185,21 @@ def test_reserved_attributes_cannot_be_assigned(context):
 # Errors that are reported when the class is defined
 
 
+def problem_and_remedy(define, code):
+    """Return the first and last of an error's three lines, after checking that the second one shows this code."""
+    problem, where, remedy = error_from(define).splitlines()
+    assert where.startswith("  test_node.py, line ")
+    assert code in where
+    return problem, remedy
+
+
 def test_the_on_decorator_requires_an_event_type():
-    assert error_from(lambda: on()).startswith(
-        "@on() needs a message or timer class. Write @on(YourMessage). It is in test_node.py, line "
-    )
-    assert error_from(lambda: on(lambda self: None)).startswith(
-        "@on above <lambda> needs a message or timer class. Write @on(YourMessage). It is in test_node.py, line "
-    )
+    remedy = "Write @on(YourMessage)."
+    assert problem_and_remedy(lambda: on(), "on()") == ("@on() needs a message or timer class.", remedy)
+    bare = problem_and_remedy(lambda: on(lambda self: None), "on(lambda")
+    assert bare == ("@on above <lambda> needs a message or timer class.", remedy)
     for event, name in ((str, "str"), ("Ping", "'Ping'"), (Ping(), "Ping(number=0)"), (Node, "Node")):
-        assert error_from(lambda event=event: on(event)) == (
+        assert problem_and_remedy(lambda event=event: on(event), "on(event)")[0] == (
             f"@on({name}) is invalid, because {name} is not a subclass of Message or Timer."
         )
 
@@ -205,9 +211,9 @@ def test_two_handlers_for_one_event_are_rejected():
             def answer_again(self, ping, sender):
                 pass
 
-    assert error_from(define).startswith(
-        "Twice has two handlers for Ping: answer and answer_again. Remove one. "
-        "If answer_again is meant to replace the inherited handler, rename it to answer. It is in test_node.py, line "
+    assert problem_and_remedy(define, "@on(Ping)") == (
+        "Twice has two handlers for Ping: answer and answer_again.",
+        "Remove one. If answer_again is meant to replace the inherited handler, rename it to answer.",
     )
 
 
@@ -235,12 +241,8 @@ def test_the_signature_of_a_handler_must_match_its_event():
         (nothing, "Ping", "(self, message, sender)"),
         (timer_with_sender, "Tick", "(self, timer)"),
     ):
-        error = error_from(define)
-        assert error.startswith(
-            f"Wrong.take handles {event}, so its signature must be `def take{parameters}`. "
-            "It is defined in test_node.py"
-        )
-        assert error.endswith(f"in take:  @on({event})")
+        problem, _ = problem_and_remedy(define, "in take:  def take(")
+        assert problem == f"Wrong.take handles {event}, so its signature must be `def take{parameters}`."
 
 
 def test_one_method_cannot_handle_both_a_message_and_a_timer():
@@ -280,11 +282,13 @@ def test_a_handler_cannot_be_async_or_a_generator():
             def take(self, ping, sender):
                 yield
 
-    for define in (asynchronous, generator):
-        assert error_from(define).startswith(
-            "Wrong.take uses async or yield, but a handler must run to completion. "
-            "To wait for something, send a message or set a timer, and then return. "
-            "Only self.send(receiver, message) sends a message. The method is defined in"
+    for define, code, remedy in (
+        (asynchronous, "async def take", "Remove `async` and `await`."),
+        (generator, "yield", "Remove `yield`. Send a message with `self.send(receiver, message)`."),
+    ):
+        assert problem_and_remedy(define, code) == (
+            "Wrong.take uses async or yield, but a handler must run to completion.",
+            f"{remedy} To wait for something, set a timer and return.",
         )
 
 
@@ -299,8 +303,8 @@ def test_start_takes_no_arguments_and_cannot_be_async():
             async def start(self):
                 pass
 
-    assert error_from(with_argument).startswith(
-        "Wrong.start is called without arguments, so its signature must be `def start(self)`. It is defined in"
+    assert problem_and_remedy(with_argument, "def start(self, peers)")[0] == (
+        "Wrong.start is called without arguments, so its signature must be `def start(self)`."
     )
     assert error_from(asynchronous).startswith("Wrong.start uses async or yield, but start must run to completion.")
 
