@@ -31,7 +31,7 @@ HINTS: Mapping[Cause, str] = {
     "failed": f"A failure promises that the operation had no effect. Was that certain? {RECORD_AS_INFO}",
     "late": "Is each invocation recorded before its request is sent, and do all times come from one clock?",
 }
-_VERBS = {Cas: "successfully compared with", Dequeue: "dequeued", Add: "got the count"}
+_ACTIONS = {Cas: "successfully compared with", Dequeue: "dequeued", Add: "got the count"}
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ class ImpossibleRead:
         key: The key of the object that the operation accessed.
         item: The operation.
         cause: Why the value cannot have existed.
-        explanation: A sentence that says so.
+        explanation: The cause, in the words of the report.
     """
 
     key: Hashable
@@ -74,7 +74,7 @@ def find_impossible_read(
         return None
     key, item, entry, value = min(found, key=lambda read: read[1].ended)
     cause, writer = _cause(item, entry, value, keys[key], _failed(history, keys[key], key, model), model, real_time)
-    subject = f"{item.client} {_VERBS.get(type(item.request), 'read')} {format_value(value)}"
+    subject = f"{item.client} {_ACTIONS.get(type(item.request), 'read')} {format_value(value)}"
     if entry is not None and entry != key:
         subject += f" for {format_key(entry)}"
     return ImpossibleRead(key, item, cause, f"{subject}, which {_predicate(cause, writer, model)}.")

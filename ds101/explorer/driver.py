@@ -83,7 +83,7 @@ class SearchDriver:
         elif search.is_at_state_limit:
             search.stopped = state_limit_reason(limits.states)  # The first phase went past both limits at once.
         if search.has_found_all:
-            search.stopped = ""  # A witness for each goal is all that was asked for, so no limit matters.
+            search.stopped = ""  # The search needed only a witness for each goal, so no limit matters.
         if search.broken is None and walk is not None:
             broken, initial, path = walk
             return self._result(self._violation(broken, initial, path, shortest=False))

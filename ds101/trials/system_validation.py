@@ -68,7 +68,7 @@ def _check_lists(system: System) -> None:
     check_list("faults", system.faults, FaultType, FAULTS_REMEDY)
     for fault_type in system.faults:
         _check_fault_type(fault_type)
-    # An iterator, such as that of `begin_and_end`, works if the system is built anew for each trial.
+    # An iterator, such as that of `begin_and_end`, works if the system is built again for each trial.
     if not isinstance(system.fixed_faults, Iterator):
         check_list("fixed_faults", system.fixed_faults, FaultEvent, EVENTS_REMEDY, Collection)
         for event in system.fixed_faults:

@@ -93,7 +93,7 @@ class FaultEventChecker:
             ("isolate busiest",): (self._busiest, '(["n1", "n2", "n3"], 0)'),
             ("skew",): (self._skew, '("n1", ("offset", 0.5), ("rate", 1.1))'),
         }
-        return next((entry for verbs, entry in signatures.items() if verb in verbs), (lambda *_: None, "()"))
+        return next((entry for names, entry in signatures.items() if verb in names), (lambda *_: None, "()"))
 
     def _node(self, node: object, *_: object) -> None:
         self._known.check(NODE, _string(node))
