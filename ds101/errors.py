@@ -112,6 +112,20 @@ class HandlerTimeout(Ds101Error):
     """A handler ran for too long and was interrupted. The line where it stopped may differ from run to run."""
 
 
+HANDLER_TIMEOUT = 3.0  # In seconds. A handler should normally take less than a millisecond.
+
+
+class HandlerStuck(HandlerTimeout):
+    """A handler did not return in time."""
+
+    crash_kind = CrashKind.STUCK
+    when = "after {timeout:g} s"
+    message = f"a handler had not returned after {HANDLER_TIMEOUT:g} s, so it is probably stuck in an infinite loop"
+
+    def __str__(self) -> str:
+        return self.message
+
+
 class ClosedError(Ds101Error, RuntimeError):
     """A cluster or simulation was used after it was closed."""
 

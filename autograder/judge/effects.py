@@ -13,7 +13,7 @@ from cloudpickle import DEFAULT_PROTOCOL
 
 from autograder.judge.untrusted_text import MAX_SHOWN, printable, trusted_location
 from autograder.judge.values import opaque
-from ds101.errors import Mistake
+from ds101.errors import HANDLER_TIMEOUT, Mistake
 from ds101.explorer.recording_context import RecordingContext
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, decode_body
@@ -32,7 +32,6 @@ from ds101.world.effects import (
     outgoing,
 )
 from ds101.world.handler_run import NodeContext
-from ds101.world.watchdog import HANDLER_TIMEOUT
 
 MAX_STEP_BYTES = 4 << 20  # the data that one step sends, stores or logs, and also the size of one state
 MAX_TOTAL_BYTES = 512 << 20  # the data that this process keeps for one simulation, or for the searches between two

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from autograder.inside.protocol import Raised
 from autograder.judge.untrusted_text import printable, trusted_kind, trusted_location
-from ds101.errors import CrashKind, Ds101Error
+from ds101.errors import CrashKind, Ds101Error, HandlerStuck
 from ds101.model.crashes import RelayedError
-from ds101.world.watchdog import HandlerStuck
 
 MAX_NAME = 80  # characters
 

@@ -9,13 +9,13 @@ from __future__ import annotations
 from time import monotonic
 from typing import Self
 
-from ds101.errors import Crash, CrashKind, MessageStorm, Mistake, NodeError
+from ds101.errors import Crash, CrashKind, HandlerStuck, MessageStorm, Mistake, NodeError
 from ds101.model.crashes import crash_in
 from ds101.processes.progress import ProgressLine
 from ds101.simulation import Simulation
 from ds101.trials.handler_errors import TrialSimulation
 from ds101.trials.trial import MAX_EVENTS, Classes, Nodes, Run, Trial
-from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, HandlerStuck, handler_timeout
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
 MAX_RUNS = 2_000
 MAX_WORK = 500_000  # In events.

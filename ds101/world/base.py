@@ -30,7 +30,6 @@ from ds101.world.name_validation import (
     event_name,
     unknown_participants,
 )
-from ds101.world.state_changes import Names
 from ds101.world.workload import run_workload
 
 
@@ -45,7 +44,7 @@ class World:
     """
 
     _engine: Engine
-    _watched: Names = ()
+    _watched: tuple[str, ...] | None = ()
     _unnamed = 1  # The number of automatically named clients. The first, c1, is the default client.
 
     @cached_property

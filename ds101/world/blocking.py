@@ -18,11 +18,11 @@ from math import inf
 from types import FrameType, FunctionType
 from typing import Any
 
+from ds101.errors import HANDLER_TIMEOUT, HandlerStuck
 from ds101.model.code_transfer import Reference, names_used_by
 from ds101.model.node import Node
 from ds101.model.source_location import is_user_code
 from ds101.world.effects import Blocked
-from ds101.world.watchdog import HANDLER_TIMEOUT, HandlerStuck
 
 SHORT_SLEEP = 0.01  # In seconds. Sleeps up to this length are not added up.
 MAX_TOTAL_SLEEP = 60.0  # The seconds that the longer sleeps of one check may add up to.

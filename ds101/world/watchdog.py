@@ -32,27 +32,15 @@ from contextlib import suppress
 from time import monotonic
 from types import FrameType
 
-from ds101.errors import CrashKind, HandlerTimeout
+from ds101.errors import HANDLER_TIMEOUT, HandlerStuck
 from ds101.gc_pause import gc_paused
 from ds101.host import IN_BROWSER
 from ds101.model.source_location import is_user_code
 
-HANDLER_TIMEOUT = 3.0  # In seconds. A handler should normally take less than a millisecond.
 MIN_HANDLER_TIMEOUT = 1.0  # A busy machine or a garbage collection can stall even a correct handler.
 REPEAT_TIMEOUT = 0.5  # The timeout once a handler has already been found to be stuck.
 POLL_INTERVAL = 0.25  # The seconds between two samples of the stack.
 MAX_IDLE_POLLS = 8  # The watchdog thread exits after this many polls with nothing to watch.
-
-
-class HandlerStuck(HandlerTimeout):
-    """A handler did not return in time."""
-
-    crash_kind = CrashKind.STUCK
-    when = "after {timeout:g} s"
-    message = f"a handler had not returned after {HANDLER_TIMEOUT:g} s, so it is probably stuck in an infinite loop"
-
-    def __str__(self) -> str:
-        return self.message
 
 
 class OutOfTime(HandlerStuck):

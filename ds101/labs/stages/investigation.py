@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, Recording, analysis, record
-from ds101.errors import Ds101Error, Mistake
+from ds101.errors import HANDLER_TIMEOUT, Ds101Error, Mistake
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.replay_line import Runtime
 from ds101.labs.specification import Parts, Property
@@ -22,7 +22,7 @@ from ds101.labs.stages.student_view import labels_for, recording_as_student_sees
 from ds101.trace import Trace
 from ds101.trials.fault_timeline import Span
 from ds101.verdict import Verdict
-from ds101.world.watchdog import HANDLER_TIMEOUT, MIN_HANDLER_TIMEOUT, handler_timeout
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
 RECORDING_SHARE = 0.5  # The share of the time that recording may take. A longer run would be too slow to display.
 DISPLAY_COST = 2.0  # Displaying a run takes up to this many times as long as recording it.

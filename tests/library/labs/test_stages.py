@@ -11,7 +11,7 @@ import pytest
 
 from ds101 import Cluster, Message, Node, Timer, on
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.errors import Mistake
+from ds101.errors import HandlerStuck, Mistake
 from ds101.labs import NotYet
 from ds101.labs.specification import Effort, Property
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage, crash_results, judge_in_stages, parallel
@@ -20,7 +20,7 @@ from ds101.labs.stages.jitter import JitterProbe
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultEvent, FaultSchedule
 from ds101.verdict import Verdict
-from ds101.world.watchdog import HandlerStuck, handler_timeout
+from ds101.world.watchdog import handler_timeout
 
 
 class Beat(Message):

@@ -3,8 +3,8 @@
 import pytest
 
 from ds101 import Call, Message, Node, Timer, Verdict, on
+from ds101.errors import HandlerStuck
 from ds101.trials import Counterexample, Trial, first_failure, reproduce_in_simulation, shrink_trial
-from ds101.world.watchdog import HandlerStuck
 
 
 class Push(Message):

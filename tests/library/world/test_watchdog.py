@@ -10,8 +10,8 @@ from time import monotonic, sleep
 import pytest
 
 from ds101 import Call, Message, Node, NodeError, Simulation, explore, on
-from ds101.errors import HandlerTimeout
-from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, HandlerStuck, handler_timeout
+from ds101.errors import HandlerStuck, HandlerTimeout
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, handler_timeout
 
 pytestmark = pytest.mark.slow
 
