@@ -40,7 +40,8 @@ ATTRIBUTES = _names("""
 # A style may set an element's appearance, but may not position it or load a resource.
 ALLOWED_STYLES = re.compile(
     r"(--d-[a-z0-9]+|(background-)?color|fill|stroke(-width|-dasharray)?|opacity|font(-[a-z]+)?|text-(align|anchor|decoration)"
-    r"|vertical-align|white-space|overflow(-x|-y|-wrap)|word-break|line-height|letter-spacing|list-style(-type)?|width|height"
+    r"|vertical-align|white-space|text-overflow|overflow(-x|-y|-wrap)?|word-break|line-height|letter-spacing"
+    r"|list-style(-type)?|width|height"
     r"|(max|min)-(width|height)|(padding|margin|border)(-(left|right|top|bottom|collapse|spacing|radius|color|style|width))?)"
 )
 VALUE = re.compile(r"[\w\s.,#%()/'+-]*")

@@ -127,20 +127,22 @@ def replay_text(result: Renderable) -> str:
 # The parts as HTML. Slides show the paragraphs that have no class.
 
 
-def rule_html(result: Renderable, symbol: str = "") -> str:
+def rule_html(result: Renderable, symbol: str = "", *, attributes: str = "") -> str:
     """Return the symbol of the verdict, followed by the broken rule or the statement in bold."""
-    return f"<p>{symbol or VERDICT_SYMBOLS[result.verdict]} <b>{with_code(result.first_line)}</b></p>"
+    return f"<p{attributes}>{symbol or VERDICT_SYMBOLS[result.verdict]} <b>{with_code(result.first_line)}</b></p>"
 
 
-def headline_html(result: Renderable) -> str:
+def headline_html(result: Renderable, *, attributes: str = "") -> str:
     """Return what happened, as a paragraph."""
     lines = with_code(headline_text(result)).splitlines()
-    return f"<p>{'<br>'.join(lines)}</p>" if lines else ""
+    return f"<p{attributes}>{'<br>'.join(lines)}</p>" if lines else ""
 
 
-def hint_html(result: Renderable) -> str:
+def hint_html(result: Renderable, *, attributes: str = "") -> str:
     """Return the hint of a failure, as a paragraph."""
-    return f'<p class="ds101-hint"><i>Hint: {with_code(result.hint)}</i></p>' if _has_hint(result) else ""
+    if not _has_hint(result):
+        return ""
+    return f'<p class="ds101-hint"{attributes}><i>Hint: {with_code(result.hint)}</i></p>'
 
 
 def steps_html(steps: Sequence[str]) -> str:

@@ -20,7 +20,7 @@ COLORS = {Verdict.HOLDS: "#15803d", Verdict.BROKEN: "#dc2626", Verdict.INCONCLUS
 SYMBOL_COLORS = {VERDICT_SYMBOLS[verdict]: color for verdict, color in COLORS.items()}
 ONE_LINE = "white-space:nowrap;overflow:hidden;text-overflow:ellipsis"
 # A notebook leaves a blank line after each paragraph, which would push the lead's code off the screen.
-COMPACT = "<style>.ds101-report .ds101-compact p{margin:4px 0 0}</style>"
+COMPACT = ' style="margin:4px 0 0"'
 
 
 def without_debugger(report: ReportContent) -> str:
@@ -70,12 +70,12 @@ def _cause(report: ReportContent) -> str:
     parts = [
         f'<div style="{ONE_LINE}"><b>{escape(report.heading)}</b>{others}</div>',
         _passing(report),
-        render.rule_html(result),
-        render.headline_html(result),
-        render.hint_html(result),
-        _paragraphs([remark.marked_up for remark in report.remarks(with_common_cause=False)], "b"),
+        render.rule_html(result, attributes=COMPACT),
+        render.headline_html(result, attributes=COMPACT),
+        render.hint_html(result, attributes=COMPACT),
+        _paragraphs([remark.marked_up for remark in report.remarks(with_common_cause=False)], "b", COMPACT),
     ]
-    return f'{COMPACT}<div class="ds101-compact">{"".join(parts)}</div>'
+    return "".join(parts)
 
 
 def _folds(report: ReportContent) -> str:
@@ -136,10 +136,10 @@ def _fold(title: str, content: str) -> str:
     return f"<details><summary>{title}</summary>{content}</details>" if content else ""
 
 
-def _paragraphs(texts: Iterable[str], tag: str = "") -> str:
+def _paragraphs(strings: Iterable[str], tag: str = "", attributes: str = "") -> str:
     """Render each text that is not empty as a paragraph, inside `tag` if one is given."""
     opening, closing = (f"<{tag}>", f"</{tag}>") if tag else ("", "")
-    return "".join(f"<p>{opening}{with_code(text)}{closing}</p>" for text in texts if text)
+    return "".join(f"<p{attributes}>{opening}{with_code(text)}{closing}</p>" for text in strings if text)
 
 
 def _frame(*blocks: str) -> str:

@@ -78,7 +78,8 @@ class Timeline {
   // Returns the history of a variable's dict entries. It is computed on first use, because that reads every value.
   entriesOf(variable) {
     const isReassigned = (index) => variable.section === "attributes" && this.stop(index)?.kind === "restart";
-    return (variable.entryHistory ??= new EntryHistory(variable, isReassigned));
+    variable.entryHistory ??= new EntryHistory(variable, isReassigned);
+    return variable.entryHistory;
   }
 
   condition(node, stop) {
