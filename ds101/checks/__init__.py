@@ -1,6 +1,7 @@
 r"""Checks on histories, states and traces. Each check has a statement, a function that returns a verdict, and a hint.
 
 - result.py, render.py   the result of a check, the `check` decorator, and the text and HTML reports
+- plain_steps.py         the columns and numbers of steps that a check gives as plain strings
 - model.py               sequential specifications, and the base class for custom models
 - registers.py, maps.py, objects.py   the built-in models: registers, maps, counters, queues and locks
 - fields.py, message_mapping.py       translation of a lab's messages into the operations of a model

@@ -1,5 +1,6 @@
 """Tests of the labs' checks: a search finds each listed mutant's bug, and the report explains it."""
 
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from itertools import islice
@@ -12,6 +13,7 @@ from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers
 from autograder.mutants.score import MIN_CAUGHT, SIMULATION, scores, stale, uncaught
+from ds101.draw.failure_summary import SHORT_RUN
 from ds101.labs.specification import find_lab
 from ds101.trials.trial import NO_FAULTS
 from ds101.verdict import Verdict
@@ -39,7 +41,10 @@ def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: st
     """Assert that a mutant breaks its listed properties and none of an earlier task, and that its report is helpful."""
     assert not mutant.mismatch(broken), f"{mutant.name}: {text}"
     _, _, explanation = text.partition("\n\n✗")  # The summary above it can have several paragraphs.
-    assert 0 < len(explanation.splitlines()) <= 25, text
+    assert explanation, text
+    numbers = [int(number) for number in re.findall(r"^ +(\d+)  ", explanation, re.MULTILINE)]
+    is_short_run = 0 < len(numbers) <= SHORT_RUN and numbers == list(range(1, len(numbers) + 1))
+    assert is_short_run or len(explanation.splitlines()) <= 25, text  # A short run is always listed in full.
     assert "Hint:" in text
     assert f"check('{mutant.lab}'" in text
     assert "Traceback" not in text

@@ -262,13 +262,14 @@ def test_a_nodes_exception_names_the_cell_and_the_line(notebook, others):
     assert failure.value.endswith(f"cell [{cell.number}], line {line}, in divide:  share = 1 / request.by")
 
 
-def test_an_invalid_class_is_reported_in_one_line_by_the_cell_that_defines_it(notebook):
+def test_an_invalid_class_is_reported_in_three_lines_by_the_cell_that_defines_it(notebook):
     notebook.run(FRAGILE)
     cell = notebook.begin("class Wrong(Node):\n    @on(Divide)\n    def divide(self):\n        pass")
     failure = notebook.failed(cell)
     assert failure.name == "Mistake"
-    assert failure.traceback == [f"Mistake: {failure.value}"]
-    assert f"cell [{cell.number}], line 2, in divide" in failure.value
+    assert failure.traceback == f"Mistake: {failure.value}".splitlines()
+    assert len(failure.traceback) == 3
+    assert f"cell [{cell.number}], line 3, in divide" in failure.value
 
 
 # Interrupts

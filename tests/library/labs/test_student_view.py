@@ -17,7 +17,7 @@ from ds101.trace import Event, Trace
 from ds101.trials import Trial
 
 pytestmark = pytest.mark.usefixtures("brief_analysis")
-PACKAGE = "ds101.labs.lab97"
+PACKAGE = "ds101.labs.lab94"
 GIVEN = """
 from ds101 import Message, Node, Timer, on
 
@@ -47,7 +47,7 @@ class Worker(Node):
 """
 HARNESS = """
 from ds101 import Message, Node, Timer, on
-from ds101.labs.lab97 import Job
+from ds101.labs.lab94 import Job
 
 class Poke(Message):
     secret_field: int
@@ -120,9 +120,9 @@ def report(lab, monkeypatch):
         return broken("A job was finished.")
 
     stage = SimulationStage("simulation", nodes, lambda *_: [Trial(None, 1, 0.1)])
-    prop = property_of("lab97", points=1, title="idle", hint="Why?", needs=("Mine",), stages=[stage], liveness=True)
-    given.LAB = Lab("lab97", "", ("Mine",), judge_in_stages, checks=(prop(finishes_nothing),))
-    return judge("lab97", solution(given)).investigated()
+    prop = property_of("lab94", points=1, title="idle", hint="Why?", needs=("Mine",), stages=[stage], liveness=True)
+    given.LAB = Lab("lab94", "", ("Mine",), judge_in_stages, checks=(prop(finishes_nothing),))
+    return judge("lab94", solution(given)).investigated()
 
 
 def test_no_part_of_a_report_has_a_name_that_belongs_to_the_lab(report):
@@ -146,7 +146,7 @@ def test_a_crash_point_does_not_quote_a_storage_key_of_the_base_class(lab):
         Event(key, "crash", 0.0, "n1", 1, detail=f"during Sweep, after storing {key!r}")
         for key in ("boot_count", "last")
     ]
-    shown = as_student_sees(Trace(crashes, ["n1"]), "lab97", {"n1": solution(lab[0])})
+    shown = as_student_sees(Trace(crashes, ["n1"]), "lab94", {"n1": solution(lab[0])})
     assert [event.detail for event in shown] == [
         "during (internal), after storing internal state",
         "during (internal), after storing 'last'",

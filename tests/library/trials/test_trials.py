@@ -100,7 +100,7 @@ def test_a_safety_violation_shrinks_to_a_minimal_interleaving() -> None:
     steps = shrunk.schedule.split()
     assert {"crash", "restart"} <= {step.rpartition(".")[2] for step in steps}
     assert len(steps) <= 14
-    assert len(shrunk.text().splitlines()) <= 25
+    assert sum(not line.endswith(" starts") for line in shrunk.text().splitlines()) <= 25
     replayed = replay(Forgetful, shrunk.schedule, n=3)
     assert replayed.trace.digest() == shrunk.run.trace.digest()
 
