@@ -18,12 +18,14 @@ from collections import deque
 from collections.abc import Collection, Iterable, Mapping
 from enum import Enum
 from functools import lru_cache
+from random import Random
 from types import SimpleNamespace
 from typing import Any
 
 from ds101.model.frozen import is_frozen
 from ds101.model.source_location import is_user_code
 from ds101.model.state import IMMUTABLE, own_slots, sets_within
+from ds101.model.storage import Storage
 
 MAX_PARTS = 100_000  # The number of items and attributes of one value that are shown.
 MAX_DEPTH = 80  # Deeper parts, such as the tail of a linked list, would exceed Python's recursion limit.
@@ -63,7 +65,8 @@ def is_helper_object(value: Any) -> bool:
 
 @lru_cache(maxsize=256)
 def _is_helper_class(kind: Any) -> bool:
-    if issubclass(kind, Enum | type):
+    # A helper may hold `self.random` or `self.storage`, whose attributes belong to the runtime instead of the node.
+    if issubclass(kind, Enum | type | Random | Storage):
         return False
     is_dataclass = hasattr(kind, "__dataclass_params__") and kind.__dataclass_params__.repr
     is_record = is_dataclass or hasattr(kind, "_fields") or hasattr(kind, "__ds101_value__") or kind is SimpleNamespace
@@ -116,8 +119,18 @@ class _Writer:
 
     def _set_items(self, items: Collection[Any]) -> list[str]:
         if self._levels is None and not IMMUTABLE.issuperset(map(type, items)):
-            items = _in_stable_order(items)  # The order decides where an object that the items share is listed.
+            # The order decides where an object that the items share is listed.
+            items = self._in_stable_order(items)
         return sorted(map(self.text, items))
+
+    @staticmethod
+    def _in_stable_order(items: Collection[Any]) -> list[Any]:
+        """Sort the items of a set by their attributes, and look one level deeper if that leaves a tie."""
+        for levels in (1, 2):
+            keys = {id(item): _Writer(levels).text(item) for item in items}
+            if len(set(keys.values())) == len(keys):
+                break
+        return sorted(items, key=lambda item: keys[id(item)])
 
     def _object(self, value: Any) -> str:
         kind: Any = type(value)
@@ -161,15 +174,6 @@ class _Writer:
                 shown.append("...")
                 break
         return ", ".join(shown)
-
-
-def _in_stable_order(items: Collection[Any]) -> list[Any]:
-    """Sort the items of a set by their attributes, and look one level deeper if that leaves a tie."""
-    for levels in (1, 2):
-        keys = {id(item): _Writer(levels).text(item) for item in items}
-        if len(set(keys.values())) == len(keys):
-            break
-    return sorted(items, key=lambda item: keys[id(item)])
 
 
 def _repr_shows(value: Any, members: Mapping[str, Any]) -> bool:

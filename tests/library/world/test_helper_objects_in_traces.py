@@ -290,3 +290,12 @@ def watched_trace(runtime):
 def test_every_runtime_records_a_change_as_the_debugger_shows_it(run):
     assert [event.body["known"] for event in run() if event.kind == "change"][-1] == ACKNOWLEDGED
     assert list(record(lambda: watched_trace(Simulation)).steps[-1].attributes["known"]) == ACKNOWLEDGED
+
+
+def test_a_helper_that_holds_the_nodes_generator_does_not_show_the_runtime():
+    class Gambler(Node):
+        def start(self):
+            self.box = Box(self.random)
+
+    (change,) = (event for event in replay(Gambler, "").trace if event.kind == "change")
+    assert change.detail.endswith("Random object>)")

@@ -128,10 +128,11 @@ def test_a_buggy_solution_gets_a_counterexample(run):
     *definitions, check = first_task(next(lab for lab in NODE_LABS if lab.name.startswith(QUICK_LAB)))
     definitions[-1] += "\nmax = min"
     result = run(*definitions, check)
-    assert "Debugger of" in result.shown["text/plain"]
+    *_, debugger, folds = (output["data"] for output in result.outputs if output["output_type"] == "display_data")
+    assert "Debugger of" in debugger["text/plain"]
     report = [output for output in result.outputs if output["output_type"] == "update_display_data"][-1]["data"]
     assert "✗" in report["text/plain"]
-    assert "<svg" in report["text/html"]
+    assert "<svg" in folds["text/html"]
 
 
 def test_a_property_that_only_real_processes_check_is_inconclusive(run):
