@@ -44,7 +44,8 @@ def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: st
     assert explanation, text
     numbers = [int(number) for number in re.findall(r"^ +(\d+)  ", explanation, re.MULTILINE)]
     is_short_run = 0 < len(numbers) <= SHORT_RUN and numbers == list(range(1, len(numbers) + 1))
-    assert is_short_run or len(explanation.splitlines()) <= 25, text  # A short run is always listed in full.
+    # A short run is listed in full. A longer one gets 25 lines, plus its two final steps and the gap before each.
+    assert is_short_run or len(explanation.splitlines()) <= 25 + 2 * 2, text
     assert "Hint:" in text
     assert f"check('{mutant.lab}'" in text
     assert "Traceback" not in text
