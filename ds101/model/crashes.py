@@ -49,6 +49,8 @@ def kind_of(error: BaseException) -> CrashKind:
         return CrashKind.MISSING_MODULE
     if isinstance(error, AttributeError) and error.name and error.obj is None:
         return CrashKind.EXCEPTION  # The name is probably right, and only the run shows where the None came from.
+    if isinstance(error, TypeError) and "NoneType" in _message_of(error):
+        return CrashKind.EXCEPTION  # The same is true here, but Python names the operand's type only in its message.
     if isinstance(error, AttributeError | NameError | TypeError | ImportError):
         return CrashKind.SLIP
     return CrashKind.EXCEPTION

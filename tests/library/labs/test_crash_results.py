@@ -166,6 +166,12 @@ def test_two_crashes_are_the_same_bug_if_their_class_and_their_line_agree():
     assert crash_signature(first) != crash_signature(error_of(worker_raising("Other", "one")))
 
 
+@pytest.mark.parametrize(("operand", "is_brief"), [(None, False), ("one", True)])
+def test_a_type_error_keeps_its_run_if_a_value_was_missing(operand, is_brief):
+    error = error_of(worker_that(lambda node, job: 1 + operand))
+    assert explain_crash(error).brief is is_brief
+
+
 def test_the_model_checker_tells_a_missing_handler_from_an_exception_that_claims_one():
     class Sender(Node):
         def start(self):
