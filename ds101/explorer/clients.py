@@ -7,7 +7,6 @@ That captures the real-time order, which is the only timing information that the
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -16,6 +15,7 @@ import msgspec
 from ds101.errors import Mistake
 from ds101.explorer.message_table import Envelope
 from ds101.history import Call
+from ds101.model.arguments import accepts_arguments
 from ds101.model.messages import TypeRegistry, decode_body, encode
 from ds101.model.node import Node
 from ds101.world.name_validation import check_handled
@@ -54,8 +54,8 @@ class Client:
                 f"clients[{name!r}] must be a list of Calls or a generator function. Pass the function without calling "
                 "it, because it is run from the start for each interleaving."
             )
-        if self._is_adaptive:
-            _check_generator_function(name, steps)
+        if self._is_adaptive and not accepts_arguments(steps, 0):
+            raise Mistake(f"clients[{name!r}] must be a function that takes no arguments.")
         self.locals: list[ClientLocal] = []
         self._ids: dict[ClientLocal, int] = {}
         self.symmetric_nodes: set[str] = set()  # Calling one of these interchangeable nodes would break the symmetry.
@@ -147,15 +147,6 @@ class Client:
         if self._keeps_history:
             return (*done, operation)
         return (*done, ClientOperation((), "open", None)) if self._is_adaptive else ()
-
-
-def _check_generator_function(name: str, steps: Callable[..., Any]) -> None:
-    try:
-        inspect.signature(steps).bind()
-    except TypeError:
-        raise Mistake(f"clients[{name!r}] must be a function that takes no arguments.") from None
-    except ValueError:
-        pass  # Some built-in functions have no signature.
 
 
 def _next_call_after(steps: Callable[[], Iterable[Call]], replies: Sequence[Any]) -> Any:

@@ -31,6 +31,17 @@ def check_function(name: str, value: object) -> None:
         raise Mistake(f"The {name} must be a function, but it is {value!r}. Write `lambda: ...` so that it runs later.")
 
 
+def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
+    """Return whether a function can be called with this many positional arguments."""
+    try:
+        signature(function, follow_wrapped=False).bind(*range(count))
+    except TypeError:
+        return False
+    except ValueError:  # Some built-in functions have no signature.
+        pass
+    return True
+
+
 def check_options(options: Iterable[str], function: Callable[..., Any]) -> None:
     """Raise `Mistake` for an option that is not a keyword-only parameter of a function that draws a trace."""
     parameters = signature(function).parameters.values()

@@ -8,9 +8,8 @@ ds101.errors.Mistake: unit=-1 is not valid. Use a finite number above 0.
 
 from __future__ import annotations
 
-import inspect
 import reprlib
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from math import inf
@@ -19,6 +18,7 @@ from random import Random
 from typing import Any
 
 from ds101.errors import Mistake
+from ds101.model.arguments import accepts_arguments
 from ds101.model.messages import Message
 from ds101.model.node import Node
 
@@ -86,18 +86,8 @@ def check_list(name: str, value: Any, kind: type, remedy: str, container: type =
 def check_function(name: str, value: Any, remedy: str, parameters: int = 1) -> None:
     """Raise `Mistake` unless the value is a function that accepts this many arguments."""
     is_protocol_class = isinstance(value, type) and issubclass(value, Message | Node)
-    if not callable(value) or is_protocol_class or not _accepts(value, parameters):
+    if not callable(value) or is_protocol_class or not accepts_arguments(value, parameters):
         raise invalid(name, value, remedy)
-
-
-def _accepts(function: Callable[..., Any], count: int) -> bool:
-    try:
-        inspect.signature(function, follow_wrapped=False).bind(*range(count))
-    except TypeError:
-        return False
-    except ValueError:  # Some built-in functions have no signature.
-        pass
-    return True
 
 
 def check_random(random: object) -> None:
