@@ -81,7 +81,7 @@ class SearchDriver:
             walk = run_random_walks(self.space, self.predicates, list(self.initial_states), limits, limits.depth)
             search.resume(limits, limits.states, limits.depth if walk is None else _steps_of(walk))
         elif search.is_at_state_limit:
-            search.stopped = state_limit_reason(limits.states)  # The first phase went past both limits at once.
+            search.stopped = state_limit_reason(limits.states)  # Report the limit that the caller set.
         if search.has_found_all:
             search.stopped = ""  # The search needed only a witness for each goal, so no limit matters.
         if search.broken is None and walk is not None:

@@ -36,8 +36,8 @@ class Evidence:
         missing_faults: The budgets that allow a fault that never occurred.
         called: Whether a client made a call.
         completed: Whether a client received a reply.
-        merged_repeats: The message types that a predicate asked `View.sent` for, and of which some run sent an
-            identical message more than once. The predicate saw only one copy.
+        merged_repeats: The message types for which `View.sent` showed a predicate only one copy of a message that was
+            sent more than once.
     """
 
     limiting_budgets: Mapping[str, int] = field(default_factory=dict)
@@ -86,8 +86,8 @@ def _abridged(handlers: Sequence[str]) -> str:
     return f"{', '.join(handlers[:MAX_LISTED_HANDLERS])} and {others} other handlers"
 
 
-def record_only(space: Space, run: Sequence[PathStep]) -> None:
-    """Replace the activity with that of one run. Following a schedule also builds moves that it does not take."""
+def record_start(space: Space, run: Sequence[PathStep]) -> None:
+    """Record the handlers and replies of the run that leads to the state at which the search starts."""
     activity = space.activity
     activity.actions = {Action.of(step) for _, step, _ in run}
     # A reply that comes after the timeout is also an "answer" step, but it leaves the client unchanged.
@@ -108,7 +108,7 @@ def evidence_of(space: Space, queried_types: Collection[str | None]) -> Evidence
     declared = [name for name in FAULTS if space.budgets.allows(name)]
     occurred = _faults_that_occurred(space)
     return Evidence(
-        limiting_budgets=_limiting_budgets(space),
+        limiting_budgets=_limiting_budgets(space, occurred),
         used_handlers=tuple(sorted(used)),
         unused_handlers=tuple(sorted(_all_handlers(space) - used)),
         faults=tuple(name for name in declared if name in occurred),
@@ -143,7 +143,7 @@ def _faults_that_occurred(space: Space) -> set[str]:
     return occurred
 
 
-def _limiting_budgets(space: Space) -> dict[str, int]:
+def _limiting_budgets(space: Space, occurred: Collection[str]) -> dict[str, int]:
     limiting = set(space.activity.exceeded)
     # No move is built for a budget of zero. For a fault, zero only means that the model has no such fault.
     expanded = [node.table.locals[local] for node in space.node_components for local in node.enabled]
@@ -152,7 +152,7 @@ def _limiting_budgets(space: Space) -> dict[str, int]:
     if space.budgets.restarts == 0 and any(local.condition == "down" for local in expanded):
         limiting.add("restarts")
     # A partition can begin in any state, so a limit on partitions applies as soon as one has occurred.
-    if space.has_network_budgets and space.budgets.partitions and "partitions" in _faults_that_occurred(space):
+    if space.has_network_budgets and space.budgets.partitions and "partitions" in occurred:
         limiting.add("partitions")
     return {name: value for name, value in vars(space.budgets).items() if name in limiting}
 

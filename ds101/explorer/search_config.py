@@ -10,7 +10,7 @@ from ds101.errors import Mistake
 from ds101.explorer.budgets import UNLIMITED, Budgets
 from ds101.explorer.deliver_once_space import DeliverOnceSpace
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
-from ds101.explorer.evidence import record_only
+from ds101.explorer.evidence import record_start
 from ds101.explorer.networks import check_network
 from ds101.explorer.result import Witness
 from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule, has_crash
@@ -58,7 +58,7 @@ class SearchConfig:
         followed = follow_schedule(source, schedule)
         run = [(before, step, after) for before, step, after in followed if step != LOOP and not step.error]
         state = space.adopt(source, run[-1][2] if run else source.blank())
-        record_only(space, run)
+        record_start(space, run)
 
         failing = next((step for _, step, _ in followed if step.error), None)
         if failing and not any(step.error for step, _ in space.moves(state, space.unpack(state))):

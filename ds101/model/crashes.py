@@ -1,7 +1,7 @@
-"""Turning an exception into a `Crash`, and a `Crash` into a sentence.
+"""Conversion of an exception to a `Crash`, and of a `Crash` to an error message.
 
-The facts are collected where the exception is raised, because only there is its class known. A name proves nothing: a
-student can call any class `NotYet`. The sentence is written last, and no code reads it.
+A `Crash` is created in the process that raised the exception, because other processes know only the name of its class.
+That name is not enough, since a student can call any class `NotYet`. No code parses the resulting error message.
 
 >>> print(node_error(crash_of("n1", KeyError("x"))))
 n1 crashed with KeyError: 'x'.
@@ -50,7 +50,7 @@ def kind_of(error: BaseException) -> CrashKind:
     if isinstance(error, AttributeError) and error.name and error.obj is None:
         return CrashKind.EXCEPTION  # The name is probably right, and only the run shows where the None came from.
     if isinstance(error, TypeError) and "NoneType" in _message_of(error):
-        return CrashKind.EXCEPTION  # The same is true here, but Python names the operand's type only in its message.
+        return CrashKind.EXCEPTION  # An unexpected None caused this too. Only the message names the operand's type.
     if isinstance(error, AttributeError | NameError | TypeError | ImportError):
         return CrashKind.SLIP
     return CrashKind.EXCEPTION

@@ -240,7 +240,7 @@ def test_a_filtered_or_loaded_trace_accepts_a_base_class_that_occurred_in_its_ru
         assert not trace.filter(types=[Put], kinds="send")
 
 
-def test_a_handler_that_sends_to_a_list_of_nodes_is_told_to_use_a_loop():
+def test_a_handler_that_sends_to_a_list_of_nodes_gets_an_error_that_suggests_a_loop():
     with pytest.raises(NodeError, match=r"Mistake: send\(\['backup'\], \.\.\.\).* in a loop"):
         Simulation(NODES).call("server", Gossip())
 

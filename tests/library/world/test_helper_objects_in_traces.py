@@ -247,10 +247,10 @@ def test_the_order_of_a_set_does_not_decide_where_a_shared_object_is_listed():
 
     shared = Peer([1])
     peers = [Peer([Peer(number), shared]) for number in range(3)]
-    texts = set()
+    reprs = set()
     for order in permutations(peers):
-        texts.add(stable_repr(Ordered(order)))
-    assert len(texts) == 1
+        reprs.add(stable_repr(Ordered(order)))
+    assert len(reprs) == 1
 
 
 def test_the_head_of_a_long_chain_is_shown():
