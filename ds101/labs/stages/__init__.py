@@ -40,6 +40,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - evaluator.py        `judge_in_stages`, which runs the stages of each property in order
 - stage_workers.py    processes that run a check's later stages in the meantime
 - base.py             what every stage can do, and the base class of those that run trials
+- aim.py              `Aim`, the situation that a stage's trials are scripted to produce
 - student_nodes.py    subclasses of a student's node with settings, stub handlers or a size probe
 - student_view.py     a run without the names that belong to the harness
 - harness_nodes.py    building a stage's nodes so that a student's message cannot crash the course's nodes
@@ -65,10 +66,11 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - replay.py           repeating a run from its replay line
 """
 
+from ds101.labs.stages.aim import Aim
 from ds101.labs.stages.evaluator import judge_in_stages
 from ds101.labs.stages.harness_nodes import ProtocolViolationError
 from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage
 
-__all__ = ["ModelCheckStage", "ProcessStage", "ProtocolViolationError", "SimulationStage", "judge_in_stages"]
+__all__ = ["Aim", "ModelCheckStage", "ProcessStage", "ProtocolViolationError", "SimulationStage", "judge_in_stages"]

@@ -11,6 +11,7 @@ from typing import ClassVar, cast
 from ds101.checks.result import CheckResult
 from ds101.labs.replay_line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
+from ds101.labs.stages.aim import Aim
 from ds101.labs.stages.stage_result import Failure, StageResult
 from ds101.model.node import Node
 from ds101.trace import Trace
@@ -82,9 +83,11 @@ class TrialStage(BaseStage):
 
     Attributes:
         trials: Generates the trials from a random generator and a size, which is 1 by default and larger in grading.
+        aim: The situation that the trials are scripted to produce, if there is one.
     """
 
     trials: Trials
+    aim: Aim | None = field(default=None, kw_only=True, compare=False)
     runtimes = (Runtime.SIMULATION, Runtime.PROCESSES)
 
     def classes(self, nodes: Nodes, line: ReplayLine, /) -> dict[str, type[Node]]:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from ds101.labs.specification import Parts
+from ds101.labs.stages.aim import Aim
 from ds101.labs.stages.base import Trials
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage
@@ -43,6 +44,7 @@ class StageBuilder:
         *,
         display_name: str = "",
         former_stages: Mapping[str, Settings] | None = None,
+        aim: Aim | None = None,
     ) -> SimulationStage:
         """Return a stage in the simulation, whose key is the subject followed by the name of the scenario."""
         return SimulationStage(
@@ -52,6 +54,7 @@ class StageBuilder:
             display_name=display_name or self.display_format.format(scenario),
             former_stages=former_stages or {},
             shrinking=self.shrinking,
+            aim=aim,
         )
 
     def processes(self, trials: Trials, *, former_stages: Mapping[str, Settings] | None = None) -> ProcessStage:
