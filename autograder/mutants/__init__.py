@@ -1,6 +1,6 @@
 """Buggy and correct solutions that test the labs' checks. `docs/mutation-testing.md` describes the method.
 
-A listed mutant is the reference solution with one bug that students make, written as an edit of its source.
+A listed mutant is a correct solution with one bug that students make, written as an edit of its source.
 `python -m autograder.mutants` checks them all. With `--by-rule`, it generates mutants from the correct solutions.
 
 - labNN/__init__.py            a lab's listed mutants, and edits that leave its solution correct
@@ -44,7 +44,7 @@ REFERENCE = "reference"  # The name of the solution in `solutions/`.
 
 @dataclass(frozen=True)
 class Mutant:
-    """The reference solution with one bug.
+    """A correct solution with one bug.
 
     Attributes:
         lab: The lab's short name.
@@ -53,6 +53,7 @@ class Mutant:
         edits: The replacement for each piece of source code, which must occur exactly once.
         breaks: The titles of the properties that the bug must break. It may break others of the same or a later task.
         part: The only part to check, or an empty string for all parts.
+        design: The solution that is edited, which is the reference solution or a file such as `alternative_1`.
     """
 
     lab: str
@@ -61,14 +62,21 @@ class Mutant:
     edits: Mapping[str, str]
     breaks: frozenset[str]
     part: str = ""
+    design: str = REFERENCE
+
+    def original(self) -> str:
+        """Return the source of the correct solution that the edits apply to."""
+        if self.design == REFERENCE:
+            return reference_source(self.lab)
+        return (folder_of(self.lab) / f"{self.design}.py").read_text(encoding="utf-8")
 
     def source(self) -> str:
         """Return the source of the buggy solution.
 
         Raises:
-            LookupError: If an edit no longer matches the reference solution.
+            LookupError: If an edit no longer matches the correct solution.
         """
-        source = reference_source(self.lab)
+        source = self.original()
         for old, new in self.edits.items():
             if source.count(old) != 1:
                 raise LookupError(f"{self.name}: {old!r} occurs {source.count(old)} times in the {self.lab} solution")
@@ -94,15 +102,19 @@ class Mutant:
         return f"<mutant {self.mistake}>"
 
 
-def listed(lab: str, mistake: str, edits: Mapping[str, str], *breaks: str, alone: bool = False) -> Mutant:
+def listed(
+    lab: str, mistake: str, edits: Mapping[str, str], *breaks: str, alone: bool = False, design: str = REFERENCE
+) -> Mutant:
     """Create a mutant, whose name is the text before the first colon of `mistake`.
 
-    If `alone` is true, only the part whose properties it breaks is checked.
+    If `alone` is true, only the part whose properties it breaks is checked. The edits apply to the reference
+    solution, unless `design` names a file in the lab's folder of mutants, such as `"alternative_1"`.
     """
     specification = find_lab(lab)
     parts = {specification.last_part_of(specification.property(title)) for title in breaks}
     (part,) = parts if alone and breaks else {""}
-    return Mutant(lab, mistake.partition(":")[0], f"{mistake[0].upper()}{mistake[1:]}.", edits, frozenset(breaks), part)
+    name, sentence = mistake.partition(":")[0], f"{mistake[0].upper()}{mistake[1:]}."
+    return Mutant(lab, name, sentence, edits, frozenset(breaks), part, design)
 
 
 def retargeted(lab: str, name: str, *breaks: str) -> Mutant:
@@ -140,7 +152,7 @@ def designs(lab: str) -> dict[str, str]:
 
 
 def correct_solutions(lab: str) -> dict[str, str]:
-    """Return the designs, together with the harmless edits of the reference solution that the lab lists."""
+    """Return the designs, together with the harmless edits of them that the lab lists."""
     return designs(lab) | {edit.name: edit.source() for edit in getattr(_package_of(lab), "CORRECT", ())}
 
 

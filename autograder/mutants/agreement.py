@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from autograder.mutants import Mutant, reference_source
+from autograder.mutants import Mutant
 from autograder.mutants.runner import properties_using, worker_pool
 from autograder.mutants.score import IN_MEMORY
 from ds101.checks.result import CheckResult
@@ -50,7 +50,7 @@ def compare(mutant: Mutant, grading: Effort, notebook: Effort = NOTEBOOK) -> lis
 
 def _affected(mutant: Mutant, parts: tuple[Any, ...]) -> list[Property]:
     """Return the properties that the bug could affect. A bug outside any class or function could affect all."""
-    original = {ast.dump(statement) for statement in ast.parse(reference_source(mutant.lab)).body}
+    original = {ast.dump(statement) for statement in ast.parse(mutant.original()).body}
     statements = ast.parse(mutant.source()).body
     changed = [getattr(statement, "name", "") for statement in statements if ast.dump(statement) not in original]
     titles = {prop.title for name in changed for prop in properties_using(mutant.lab, parts, name)}

@@ -8,7 +8,7 @@ from itertools import islice
 import pytest
 from listed_mutants import for_each_mutant
 
-from autograder.mutants import Mutant, designs, equivalent_changes, labs, mutant_named, mutants_of
+from autograder.mutants import Mutant, designs, equivalent_changes, labs, listed, mutant_named, mutants_of
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers
@@ -129,6 +129,13 @@ def test_changes_listed_as_equivalent_get_full_points(lab: str) -> None:
         accepted = uncaught(lab, solution, changes)
         rejected += [f"{solution}, {change}" for change in changes if change not in accepted]
     assert rejected == []
+
+
+def test_a_mutant_can_be_an_edit_of_an_alternative_solution() -> None:
+    original = designs("lab12")["alternative 1"]
+    mutant = listed("lab12", "marked: has a comment", {original: f"{original}# Marked"}, design="alternative_1")
+    assert mutant.original() == original
+    assert mutant.source() == f"{original}# Marked"
 
 
 def test_an_edit_that_no_longer_matches_the_solution_raises_an_error() -> None:

@@ -18,7 +18,7 @@ from typing import Any
 
 from paths import ROOT
 
-from autograder.mutants import Mutant, labs, mutants_of, parts_of, reference_source
+from autograder.mutants import REFERENCE, Mutant, labs, mutants_of, parts_of, reference_source
 from autograder.mutants.counterexamples import load_cases, property_of_line, solution, targeted_mutants
 from ds101 import Message, explore
 from ds101.checks.result import CheckResult
@@ -94,6 +94,8 @@ def _entry(lab: Lab, source: str, candidates: Iterator[Candidate]) -> dict[str, 
     """Return the first candidate that its mutant fails or the reference passes, or else an inconclusive one."""
     inconclusive = []
     for line, mutant in candidates:
+        if mutant and mutant.design != REFERENCE:  # Only the reference solution is recorded.
+            continue
         edits = mutant.edits if mutant else {}
         if any(source.count(old) != 1 for old in edits):  # The mutant edits a cell that is not recorded.
             continue
