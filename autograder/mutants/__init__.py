@@ -20,6 +20,7 @@ A listed mutant is a correct solution with one bug that students make, written a
 - operators.py                 the mutation operators
 - score.py                     the share of generated mutants that the checks catch
 - agreement.py                 whether the notebook finds every bug that grading finds
+- aims.py                      how many trials of each aimed stage reach their situation
 - runner.py                    checking solutions in worker processes
 - false_positives.py           the search for correct solutions that lose points
 """

@@ -4,7 +4,8 @@ By default, the command shows which properties catch each listed mutant. It fail
 properties or breaks one of an earlier task, or if a correct solution fails. With `--by-rule`, it generates mutants from
 correct solutions and fails if too few are caught. With `--agreement`, it fails if grading deducts a point that the
 notebook's check awards. With `--counterexamples`, it stores a counterexample for each rule of each property.
-With `--replay-lines`, it fails if a correct solution fails the replay line in a mutant's report.
+With `--replay-lines`, it fails if a correct solution fails the replay line in a mutant's report. With `--aims`, it
+fails if most trials of an aimed stage miss their situation with a correct solution, or with one of the given files.
 """
 
 from __future__ import annotations
@@ -12,14 +13,16 @@ from __future__ import annotations
 import argparse
 import sys
 from functools import partial
+from pathlib import Path
 
 from rich.console import Console
 from rich.progress import track
 from rich.table import Table
 
 from autograder.installation import IS_INSTALLED
-from autograder.mutants import Mutant, designs, labs, mutants_of
+from autograder.mutants import Mutant, correct_solutions, designs, labs, mutants_of
 from autograder.mutants.agreement import SEEDS, disagreements, is_simulated
+from autograder.mutants.aims import aimed_stages, reaches
 from autograder.mutants.counterexample_search import regenerate
 from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.replay_lines import problems_with_report
@@ -27,7 +30,7 @@ from autograder.mutants.runner import Outcome, Task, run_in_workers, worker_pool
 from autograder.mutants.score import MIN_CAUGHT, scores, seeded_sample
 from ds101.errors import Ds101Error
 from ds101.labs.own_labs import use_enclosing_course
-from ds101.labs.specification import display_name_of
+from ds101.labs.specification import Effort, display_name_of
 
 QUICK = (3, 1)  # the minimum numbers of simulated runs and of cluster runs without a false positive
 COUNTING_RULES = "Inconclusive results count as caught. Equivalent changes, which introduce no bug, are excluded."
@@ -64,7 +67,20 @@ def main() -> int:
         "--replay-lines", action="store_true", help="replay each mutant's counterexample with the correct solutions"
     )
     parser.add_argument("--force", action="store_true", help="with --counterexamples, also replace those that work")
+    parser.add_argument(
+        "--aims",
+        action="store_true",
+        help="count the trials of each aimed stage that reach their situation with the correct solutions, "
+        "or with the .py files that follow a lab's name",
+    )
     options = parser.parse_args()
+    files = [Path(name) for name in options.labs if options.aims and name.endswith(".py")]
+    options.labs = [name for name in options.labs if Path(name) not in files]
+    if files and len(options.labs) != 1:
+        parser.error("With files, --aims needs the name of exactly one lab.")
+    for path in files:
+        if not path.is_file():
+            parser.error(f"{path} is not a file.")
     if options.force and not options.counterexamples:
         parser.error("--force needs --counterexamples.")
     if options.sample and not (options.by_rule or options.agreement):
@@ -81,6 +97,8 @@ def main() -> int:
                 "With --counterexamples, name only your own labs."
             )
         return store_counterexamples(options.labs, keep=not options.force)
+    if options.aims:
+        return print_reaches(options.labs, files)
     if options.agreement:
         return print_disagreements(options.labs, options.sample or 0, options.seeds or SEEDS)
     if options.replay_lines:
@@ -184,6 +202,22 @@ def print_replay_problems(lab_names: list[str]) -> int:
                 print(f"{lab}, {mutant.name}:", *problems, sep="\n  ")
         print(f"{lab}: {wrong} of {len(mutants)} mutants have a wrong replay line.", flush=True)
         failures += wrong
+    return 1 if failures else 0
+
+
+def print_reaches(lab_names: list[str], files: list[Path]) -> int:
+    """Print how many trials of each aimed stage reach their situation, and return the exit status."""
+    failures = 0
+    for lab in lab_names:
+        if not aimed_stages(lab):
+            print(f"Skipping {lab}, which has no aimed stages.")
+            continue
+        solutions = {str(path): path.read_text(encoding="utf-8") for path in files} or correct_solutions(lab)
+        for name, source in solutions.items():
+            print(f"{lab}, {name}:")
+            for reach in reaches(lab, name, source, Effort()):
+                failures += reach.is_missed or bool(reach.error)
+                print(f"  {reach}", flush=True)
     return 1 if failures else 0
 
 

@@ -1,10 +1,11 @@
-"""`Aim`, the situation that a stage's trials are scripted to produce."""
+"""`Aim`, the situation that a stage's trials are scripted to produce, and `Reach`, how many of them did."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from ds101.draw.text_format import counted
 from ds101.trials import Run
 
 
@@ -23,3 +24,46 @@ class Aim:
 
     situation: str
     is_reached: Callable[[Run], bool]
+
+
+@dataclass(frozen=True)
+class Reach:
+    """How many of a stage's trials reached their situation.
+
+    >>> print(Reach("reelection", "a node became the leader for a second time", reached=3, trials=25))
+    Only 3 of 25 trials reached their situation: a node became the leader for a second time (reelection).
+
+    Attributes:
+        stage: The stage's display name.
+        situation: The situation of the stage's `Aim`.
+        reached: The number of trials that reached it.
+        trials: The number of trials that ran.
+        error: The type of an exception that `is_reached` raised. Its message is left out, because it could contain
+            a student's text.
+    """
+
+    stage: str
+    situation: str
+    reached: int = 0
+    trials: int = 0
+    error: str = ""
+
+    def after(self, run: Run, aim: Aim) -> Reach:
+        """Return the counts with one more trial. A run that ended in an error tested nothing, so it never counts."""
+        reach = replace(self, trials=self.trials + 1)
+        try:
+            is_reached = run.error is None and bool(aim.is_reached(run))
+        except Exception as error:  # A bug in the lab must not cost the student any points.
+            return replace(reach, error=type(error).__name__)
+        return replace(reach, reached=self.reached + is_reached)
+
+    @property
+    def is_missed(self) -> bool:
+        """Whether most of the trials did not reach their situation."""
+        return 2 * self.reached < self.trials
+
+    def __str__(self) -> str:
+        share = f"{self.reached} of {counted(self.trials, 'trial')}"
+        only = "Only " if self.is_missed else ""
+        error = f" The lab's `is_reached` raised {self.error}." if self.error else ""
+        return f"{only}{share} reached their situation: {self.situation} ({self.stage}).{error}"

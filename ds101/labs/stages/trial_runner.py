@@ -14,6 +14,7 @@ from ds101.errors import MessageStorm, Mistake, NodeError
 from ds101.gc_pause import gc_paused
 from ds101.labs.borrowed_code import BUILT_IN_LABS
 from ds101.labs.specification import Effort, Parts, Property
+from ds101.labs.stages.aim import Reach
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.base import Outcome, StageRunner, Trials, TrialStage
 from ds101.labs.stages.client_replies import wrong_reply
@@ -117,6 +118,7 @@ class TrialRunner(StageRunner):
     def __init__(self, stage: TrialStage, parts: Parts, asked: Iterable[Property], effort: Effort) -> None:
         super().__init__(parts, asked)
         self.stage = stage
+        self.reach = Reach(stage.display_name, stage.aim.situation) if stage.aim else None
         self._source: StageTrials | None = None  # The trials of the current seed.
         self._mistakes: list[str] = []
         self._evidence = Evidence()
@@ -187,6 +189,8 @@ class TrialRunner(StageRunner):
 
     def _check(self, trial: Trial, run: Run) -> None:
         self._evidence += evidence_of(trial, run)
+        if self.reach is not None and self.stage.aim is not None:
+            self.reach = self.reach.after(with_given_types(run), self.stage.aim)
         if isinstance(run.error, MessageStorm) and self.stage.may_abandon(trial):
             self.runs -= 1
             self._abandoned += 1
