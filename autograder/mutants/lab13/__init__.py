@@ -18,6 +18,7 @@ BOUNDED_STATE, CATCH_UP = "a state that stays small", "a node that was away catc
 SNAPSHOT_SAFETY = "snapshots change nothing"
 
 mutant = partial(listed, "lab13", alone=True)
+free_running = partial(mutant, design="alternative_3")
 
 LOAD_VOTE = 'self.storage.get("vote", (0, None))'
 STORE_VOTE = '        self.storage["vote"] = (term, voted_for)\n'
@@ -44,6 +45,11 @@ RESET_MATCH = "self.match_index = dict.fromkeys(self.peers, 0)"
 ACKNOWLEDGE_SNAPSHOT = "AppendReply(self.term, current, index)"
 SEND_SNAPSHOT = "            self.send(peer, InstallSnapshot(self.term, log.start, log.start_term, log.state))\n"
 TRUNCATE = '            self.storage["log"] = self.entries.compact({}, self.entries.state or [dict(), dict()])\n'
+# These lines are in the design with a free-running timer.
+SAVE_SNAPSHOT = "            self.save_journal(self.journal.compact(index, term, snapshot.state))\n"
+SAVE_OWN_VOTE = "            self.save_ballot(self.term + 1, self.id)\n"
+NEW_CURSORS = "        self.cursors = {peer: Cursor(self.journal.last_index, 0) for peer in self.peers}\n"
+AFTER_SENDING_SNAPSHOT = "        else:\n            super().update(peer, cursor)\n"
 
 MUTANTS = [
     # Follower
@@ -244,6 +250,44 @@ MUTANTS = [
     mutant(
         "snapshot replaces the whole log: it discards acknowledged entries that follow the snapshot",
         {INSTALL: INSTALL.replace("self.entries.compact", "Log().compact")},
+        SNAPSHOT_SAFETY,
+    ),
+    # The bugs that are hardest to find, in the design with a free-running timer
+    free_running(
+        "commits old entries (free-running timer): it counts copies of an entry from any term",
+        {" and self.journal.term_at(reply.index) == self.term:": ":"},
+        COMMIT_RULE,
+    ),
+    free_running(
+        "match index survives reelection (free-running timer): it trusts acknowledgments from an earlier term",
+        {
+            NEW_CURSORS: f"        earlier = getattr(self, 'cursors', {{}})\n{NEW_CURSORS}"
+            "        for peer, cursor in earlier.items():\n"
+            "            self.cursors[peer].confirmed = min(cursor.confirmed, self.journal.last_index)\n"
+        },
+        REPLICATION,
+    ),
+    free_running(
+        "counts stale replies (free-running timer): it trusts an acknowledgment of entries that it has since lost",
+        {"if not self.is_leader or reply.term < self.term:": "if not self.is_leader:"},
+        REPLICATION,
+    ),
+    free_running(
+        "own vote not stored (free-running timer): a candidate that restarts also votes for a rival",
+        {SAVE_OWN_VOTE: SAVE_OWN_VOTE.replace("self.id", "None") + "            self.choice = self.id\n"},
+        ELECTION_SAFETY,
+    ),
+    free_running(
+        "counts a sent snapshot (free-running timer): it never repeats a lost one",
+        {
+            AFTER_SENDING_SNAPSHOT: "            cursor.guessed = cursor.confirmed = self.journal.start\n"
+            + AFTER_SENDING_SNAPSHOT
+        },
+        CATCH_UP,
+    ),
+    free_running(
+        "installs in two writes (free-running timer): it stores the snapshot's index before its state",
+        {SAVE_SNAPSHOT: SAVE_SNAPSHOT.replace("snapshot.state", "self.journal.state") + SAVE_SNAPSHOT},
         SNAPSHOT_SAFETY,
     ),
 ]
