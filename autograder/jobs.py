@@ -138,6 +138,7 @@ class QuestionGrade:
         size: The scale factor that was used for the number of trials.
         retryable: For a held grade, True if a retry with no other job running might resolve it.
         explanations: The title and full plain-text result of each property that does not hold.
+        notes: Remarks for the instructor's table, which neither hold the grade nor change it.
     """
 
     grade_id: str
@@ -151,6 +152,7 @@ class QuestionGrade:
     size: int
     retryable: bool = True
     explanations: tuple[tuple[str, str], ...] = ()
+    notes: tuple[str, ...] = ()
 
 
 def without_verdicts(question: Question, points: float | None, reason: str, *, retryable: bool = True) -> QuestionGrade:

@@ -166,9 +166,10 @@ def grade_from_report(question: Question, report: Report) -> QuestionGrade:
         (prop.title, report.explain(prop)) for prop in report.asked if _verdict(report, prop.title) != "holds"
     )
     points = None if inconclusive else float(report.points)
+    notes = tuple(filter(None, [report.missed_aims_note]))
     return QuestionGrade(
         question.grade_id, points, question.points, verdicts, report.text(), for_feedback(report), reason,
-        question.seed, question.size, explanations=explanations,
+        question.seed, question.size, explanations=explanations, notes=notes,
     )  # fmt: skip
 
 

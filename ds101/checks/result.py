@@ -81,6 +81,7 @@ class CheckResult:
             encoded run before shrinking. The run is empty if the model checker could not start.
         rule: The rule that was broken, if the property has several.
         brief: True if the headline explains a plain mistake in full, so that a lab's report shows nothing else.
+        missed_aims: A sentence for each stage of a lab's property in which most trials did not reach their situation.
     """
 
     verdict: Verdict
@@ -100,6 +101,7 @@ class CheckResult:
     origin: tuple[str, str] | None = field(default=None, repr=False, compare=False)
     rule: Requirement | None = field(default=None, repr=False, compare=False)
     brief: bool = field(default=False, repr=False)
+    missed_aims: tuple[str, ...] = field(default=(), repr=False)
 
     @property
     def first_line(self) -> str:

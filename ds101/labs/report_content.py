@@ -31,6 +31,7 @@ PRACTICE_NOTE = (
     "This is a practice score from simulation and model checking only. The checks on real processes were not run, "
     "because a browser cannot start processes. Grading includes them, and it uses other seeds."
 )
+MISSED_AIMS_NOTE = "The check therefore tested less than it should. This costs no points."
 
 
 class Remark(NamedTuple):
@@ -89,6 +90,12 @@ class ReportContent(Results):
         return PRACTICE_NOTE if self.practice and self.lab.graded and not self.replayed else ""
 
     @property
+    def missed_aims_note(self) -> str:
+        """The note that most trials of some stages did not reach their situation, or an empty string."""
+        sentences = dict.fromkeys(sentence for finding in self.findings.values() for sentence in finding.missed_aims)
+        return " ".join([*sentences, MISSED_AIMS_NOTE]) if sentences else ""
+
+    @property
     def passing(self) -> tuple[Property, ...]:
         """The properties that hold. One replayed run does not show that."""
         return tuple(prop for prop in self.asked if self.verdict_of(prop) is Verdict.HOLDS and not self.replayed)
@@ -116,6 +123,7 @@ class ReportContent(Results):
             for prop in self.asked:
                 if self.verdict_of(prop) not in (None, Verdict.HOLDS) and not self.findings[prop.title].to_do:
                     remarks.append(Remark(prerequisite_hint(self.lab, self.lab.last_part_of(prop), failed)))
+        remarks.append(Remark(self.missed_aims_note))
         return [remark for remark in dict.fromkeys(remarks) if remark.text]
 
     @property

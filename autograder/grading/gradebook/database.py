@@ -94,6 +94,14 @@ RELEASES = Table(
     Column("ds101_version", String(64), nullable=False),
 )  # fmt: skip
 
+NOTES = Table(
+    "ds101_grade_notes", METADATA,
+    Column("lab", String(128), primary_key=True),
+    Column("student", String(128), primary_key=True),
+    Column("grade_id", String(128), primary_key=True),
+    Column("notes", JSON, nullable=False),  # kept with each grade, because one question can be regraded alone
+)  # fmt: skip
+
 ARCHIVE = Table(
     "ds101_removed_cells", METADATA,
     Column("lab", String(128), primary_key=True),
@@ -131,6 +139,7 @@ class RecordedGrade:
     checks: str = ""
     checks_version: int = FIRST_VERSION
     ds101_version: str = ""  # empty for releases up to 0.5.0
+    notes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -296,12 +305,14 @@ def _read_submissions(connection: Connection, lab: str, student: str | None) -> 
     releases = {
         (row.student, row.grade_id, row.checks): (row.checks_version, row.ds101_version) for row in rows_of(RELEASES)
     }
+    notes = {(row.student, row.grade_id): tuple(row.notes) for row in rows_of(NOTES)}
     for row in rows_of(GRADES):
         weights, checks = versions.get((row.student, row.grade_id), (None, ""))
         grades.setdefault(row.student, {})[row.grade_id] = RecordedGrade(
             row.grade_id, row.question, row.points, row.most,
             tuple((title, verdict) for title, verdict in row.verdicts), row.reason, row.seed, row.size, row.alone,
             weights, checks, *releases.get((row.student, row.grade_id, checks), (FIRST_VERSION, "")),
+            notes=notes.get((row.student, row.grade_id), ()),
         )  # fmt: skip
     submitters = select(SubmittedAssignment.student_id).join(Assignment).where(Assignment.name == lab.partition("/")[0])
     for row in rows_of(SUBMISSIONS, SUBMISSIONS.c.student.in_(submitters)):

@@ -103,6 +103,8 @@ def _review_notes(recorded: RecordedSubmission) -> str:
     for grade in recorded.grades.values():
         if grade.reason != recorded.refused and (grade.points is None or not grade.verdicts):
             checks_by_reason.setdefault(grade.reason, []).append(grade.grade_id)
+        for note in grade.notes:
+            checks_by_reason.setdefault(note, []).append(grade.grade_id)
     reasons = [f"{', '.join(names)}: {reason}" for reason, names in checks_by_reason.items()]
     refused = [f"Not run: {recorded.refused}"] if recorded.refused else []
     return "\n".join([*reasons, *refused, *(note for note in recorded.notes if note not in checks_by_reason)])

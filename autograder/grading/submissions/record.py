@@ -23,6 +23,7 @@ from autograder.grading.assignments.source import Source
 from autograder.grading.folders import neutralize_markup, write_folder
 from autograder.grading.gradebook.database import (
     GRADES,
+    NOTES,
     RELEASES,
     SUBMISSIONS,
     VERSIONS,
@@ -150,7 +151,7 @@ class Recorder:
     ) -> None:
         """Store the verdicts and seeds in ds101's own tables, and delete those of questions that were removed."""
         questions = {question.grade_id: question for question in self.source.questions}
-        for table in (GRADES, VERSIONS, RELEASES):
+        for table in (GRADES, VERSIONS, RELEASES, NOTES):
             conditions = (table.c.lab == self.source.key, table.c.student == student)
             session.execute(table.delete().where(*conditions, table.c.grade_id.not_in(questions)))
         for grade in grades:
@@ -169,6 +170,10 @@ class Recorder:
                 "lab": self.source.key, "student": student, "grade_id": grade.grade_id,
                 "checks": self.source.fingerprints[grade.grade_id],
                 "checks_version": self.source.checks_version, "ds101_version": __version__,
+            })  # fmt: skip
+            upsert(session, NOTES, {
+                "lab": self.source.key, "student": student, "grade_id": grade.grade_id,
+                "notes": [database_text(note) for note in grade.notes],
             })  # fmt: skip
 
     def store_submission(

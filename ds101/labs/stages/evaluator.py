@@ -150,11 +150,11 @@ class StageEvaluator:
             if failure := outcomes[-1].failure:
                 self._failures[prop.title] = failure
                 self._fatal_result = _with_coverage(failure.result, outcomes[-1:]) if failure.is_slow else None
-                return _with_coverage(failure.with_evidence(prop), outcomes[-1:])
+                return _with_missed_aims(_with_coverage(failure.with_evidence(prop), outcomes[-1:]), outcomes)
         result = _combine(outcomes)
         if IN_BROWSER and result.unseen and any(stage.real_time for stage in stages_of(prop)):
             result = inconclusive(f"{result.headline} {NO_PROCESSES}" if outcomes else NO_PROCESSES)
-        return _with_coverage(result, outcomes)
+        return _with_missed_aims(_with_coverage(result, outcomes), outcomes)
 
     def earliest(self, prop: Property) -> Property:
         """Return the property that was violated first in the run that broke `prop`. A missed deadline comes last."""
@@ -256,3 +256,7 @@ def _pass_with_evidence(outcomes: Sequence[StageResult]) -> CheckResult:
 
 def _with_coverage(result: CheckResult, outcomes: Sequence[StageResult]) -> CheckResult:
     return replace(result, looked=", ".join(outcome.coverage for outcome in outcomes))
+
+
+def _with_missed_aims(result: CheckResult, outcomes: Sequence[StageResult]) -> CheckResult:
+    return replace(result, missed_aims=tuple(outcome.missed_aim for outcome in outcomes if outcome.missed_aim))

@@ -88,6 +88,7 @@ class StageResult:
         coverage: A description of how much was checked, such as "5 runs (random faults)".
         evidence: What the trials of a simulation exercised, once all of them have passed.
         warning: A mistake in the stage's own definition, which does not affect the verdict.
+        missed_aim: The sentence for the report if most of the trials did not reach their situation.
     """
 
     held: int = 0
@@ -98,6 +99,7 @@ class StageResult:
     coverage: str = ""
     evidence: Evidence | None = None
     warning: str = ""
+    missed_aim: str = ""
 
     def record(self, result: CheckResult) -> None:
         """Record a run that did not break the property."""

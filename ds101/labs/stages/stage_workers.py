@@ -11,6 +11,7 @@ from collections import deque
 from collections.abc import Iterable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
+from dataclasses import fields
 from threading import Lock, Thread
 from typing import Any, NamedTuple
 
@@ -29,6 +30,7 @@ from ds101.trials import Evidence
 MAX_WORKERS = 3  # A task has only a few long stages.
 MEMORY_PER_WORKER = 512 << 20
 STAGE_TIMEOUT = 3_600.0  # In seconds. Stages limit their own trials and handlers, so this is only a last resort.
+PLAIN_FIELDS = [field.name for field in fields(StageResult) if field.name not in ("failure", "evidence")]
 
 
 class PassedStage(NamedTuple):
@@ -129,18 +131,12 @@ def run_stage(lab: str, parts: Parts, titles: list[str], effort: Effort, key: st
 
 def _row(title: str, outcome: StageResult) -> tuple[Any, ...]:
     evidence = msgspec.json.encode(outcome.evidence).decode()  # A worker can return only lists, tuples and scalars.
-    return title, outcome.held, outcome.unexercised, outcome.truncated, outcome.coverage, evidence, outcome.warning
+    return title, evidence, [getattr(outcome, name) for name in PLAIN_FIELDS]
 
 
 def _decode(runs: int, rows: list[Any]) -> PassedStage:
     outcomes = {}
-    for title, held, unexercised, truncated, coverage, evidence, warning in rows:
-        outcomes[title] = StageResult(
-            held=held,
-            unexercised=unexercised,
-            truncated=truncated,
-            coverage=coverage,
-            evidence=msgspec.json.decode(evidence, type=Evidence | None),
-            warning=warning,
-        )
+    for title, evidence, values in rows:
+        plain = dict(zip(PLAIN_FIELDS, values, strict=True))
+        outcomes[title] = StageResult(**plain, evidence=msgspec.json.decode(evidence, type=Evidence | None))
     return PassedStage(runs, outcomes)

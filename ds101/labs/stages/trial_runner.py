@@ -149,6 +149,8 @@ class TrialRunner(StageRunner):
         """Record what the stage exercised for a property that no trial has broken."""
         outcome, evidence = self.outcomes[prop.title], self._evidence
         outcome.coverage = self._coverage
+        if self.reach is not None and self.reach.is_missed:
+            outcome.missed_aim = str(self.reach)
         problems = self._mistakes
         # The counts on real processes differ from run to run, and one solution must get one report.
         if not self.stage.real_time:
