@@ -4,8 +4,13 @@
 - run.py            `Run`, the result of a trial
 - system.py         `System`, which declares the nodes, operations and faults from which trials are generated
 - generator.py      `TrialGenerator` and `FullTrials`, which generate trials for a simulation and for real processes
+- adversary/        `Adversary`, which generates trials that react to a replicated store
+- script.py         `Script`, the recorded steps of such a trial
+- script_player.py  performing those steps in a simulation
+- script_reductions.py the smaller variants of a script
 - planning.py       the construction of one random trial
-- scales.py         logarithmic scales and boundary values
+- head_start.py     workloads that take the counters of one client and one server to two digits
+- scales.py         logarithmic scales, boundary values and values that repeat
 - fault_types.py    the types of fault that a system can permit
 - crash_search.py   systematic crash points
 - crash_sites.py    recording the crash sites of a run, and crashing at one of them
@@ -36,6 +41,9 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
+    from ds101.trials.adversary.availability import available
+    from ds101.trials.adversary.generator import Adversary
+    from ds101.trials.adversary.service import Service
     from ds101.trials.counterexample import Counterexample, reproduce_in_simulation
     from ds101.trials.evidence import Evidence
     from ds101.trials.fault_timeline import FaultTimeline
@@ -50,6 +58,7 @@ if TYPE_CHECKING:
     from ds101.trials.truncation import truncate_at_violation
 
 __all__ = [
+    "Adversary",
     "Counterexample",
     "Evidence",
     "FaultTimeline",
@@ -57,12 +66,14 @@ __all__ = [
     "FullTrials",
     "Ordering",
     "Run",
+    "Service",
     "ShrinkRules",
     "System",
     "TraceBuilder",
     "Trial",
     "TrialGenerator",
     "Turn",
+    "available",
     "first_failure",
     "reproduce_in_simulation",
     "shortest_ordering",
@@ -73,6 +84,7 @@ __all__ = [
 __getattr__, __dir__ = lazy_imports(
     __name__,
     {
+        "Adversary": "adversary.generator",
         "Counterexample": "counterexample",
         "Evidence": "evidence",
         "FaultTimeline": "fault_timeline",
@@ -80,12 +92,14 @@ __getattr__, __dir__ = lazy_imports(
         "FullTrials": "generator",
         "Ordering": "ordering",
         "Run": "trial",
+        "Service": "adversary.service",
         "ShrinkRules": "reductions",
         "System": "system",
         "TraceBuilder": "handmade_trace",
         "Trial": "trial",
         "TrialGenerator": "generator",
         "Turn": "system",
+        "available": "adversary.availability",
         "first_failure": "search",
         "reproduce_in_simulation": "counterexample",
         "shortest_ordering": "ordering",

@@ -27,7 +27,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import sqrt
 from random import Random
 
@@ -62,12 +62,16 @@ class TrialGenerator:
         outage_share: The share of the trials that repeat an earlier one with a long fault, which begins while a message
             is in flight and affects its sender, its receiver or both. For each step of the protocol, the system's
             crashes, pauses and partitions are tried in the order in which it lists them.
+        head_start_share: The share of the new trials that begin with about ten operations by the client c1 at one
+            server, so that their counters reach two digits. The other operations go to them, or to clients and servers
+            whose names begin with theirs, such as c11 and n11. The system's `max_operations` should be at least 20.
     """
 
     system: Callable[[Random], System]
     count: int
     crash_share: float = 0.4
     outage_share: float = 0.0
+    head_start_share: float = 0.0
 
     def __call__(self, random: Random, size: int = 1) -> GeneratedTrials:
         """Return an iterator over `size * count` trials. It raises `Mistake` if it draws an invalid system."""
@@ -75,7 +79,8 @@ class TrialGenerator:
             check_function("system", self.system, SYSTEM_REMEDY)
             check_number("count", self.count, finite=False)
             check_number("size", size, finite=False)
-            for name, share in (("crash_share", self.crash_share), ("outage_share", self.outage_share)):
+            for name in ("crash_share", "outage_share", "head_start_share"):
+                share = getattr(self, name)
                 check_number(name, share)
                 if share > 1:
                     raise invalid(name, share, "Use a share of the trials, from 0 to 1.")
@@ -134,7 +139,9 @@ class GeneratedTrials(Iterator[Trial]):
         self._new += 1
         size = self._next_size(system)
         if self._new > 1:
-            system = swarm(random, system)
+            swarmed = swarm(random, system)
+            # A head start chooses its own servers, and a subset might lack those with similar names.
+            system = replace(swarmed, servers=system.servers) if size.has_head_start else swarmed
         types: list[FaultType] = []
         if size.faults:
             types = random.choices(subset(random, system.faults), k=size.faults)
@@ -146,12 +153,14 @@ class GeneratedTrials(Iterator[Trial]):
         ramp = min(1, self._new / RAMP_TRIALS)
         operations, clients, faults, outage = (ramp * position for position in self._positions)
         has_faults = bool(system.faults) and self._new % FAULT_FREE_INTERVAL != 1
+        share = self._generator.head_start_share
         # An exponent below 1 moves a position toward the large end of its range, and one above 1 toward the small end.
         return Size(
             operations=size_at(operations**0.75, min(3, system.max_operations), system.max_operations),
             clients=size_at(sqrt(clients), 1, system.max_clients),
             faults=size_at(sqrt(faults), 1, system.max_faults) if has_faults else 0,
             outage=on_log_scale(outage**1.5, min(1, system.max_outage), system.max_outage),
+            has_head_start=int(share * self._new) > int(share * (self._new - 1)),
         )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from random import Random
 from typing import NamedTuple
@@ -13,6 +13,7 @@ from ds101.trials.fault_actions import FaultKindName
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.fault_types import FaultType, Window
+from ds101.trials.head_start import Assignment, head_start_assignments, head_start_sizes
 from ds101.trials.scales import log_uniform, subset
 from ds101.trials.system import Operation, System, Turn
 from ds101.trials.trial import ANY_FAULT, Declaration, TimedCall, Trial
@@ -39,6 +40,7 @@ class Size(NamedTuple):
     clients: int
     faults: int
     outage: float
+    has_head_start: bool = False
 
 
 def swarm(random: Random, system: System) -> System:
@@ -167,17 +169,26 @@ def _workload(
     random: Random, system: System, size: Size, edges: Sequence[Seconds], end: Seconds
 ) -> dict[str, list[Call]]:
     """Generate the calls of each client. `edges` holds the times at which faults begin or end."""
-    clients = _client_names(random, size.clients)
-    times = _times(random, system, size.operations, edges, end)
+    if size.has_head_start and system.operations:
+        early, later = head_start_sizes(random, system, size.operations)
+        assignments = head_start_assignments(random, system, early, size.clients)
+    else:
+        early, later = 0, size.operations
+        assignments = _assignments(random, system, _client_names(random, size.clients))
+    times = early * [system.warm_up] + _times(random, system, later, edges, end)
     workload: dict[str, list[Call]] = {}
     for number, at in enumerate(times, start=1):
-        client = random.choice(clients)
-        server = random.choice(system.servers or system.names)
-        operation = random.choice(system.operations)
+        client, server, operation = next(assignments)
         calls = workload.setdefault(client, [])
         turn = Turn(client, server, number, tuple(calls))
         calls += calls_of(operation, turn, system, at)
     return workload
+
+
+def _assignments(random: Random, system: System, clients: Sequence[str]) -> Iterator[Assignment]:
+    """Yield operations that are spread evenly over the clients and the servers."""
+    while True:
+        yield random.choice(clients), random.choice(system.servers or system.names), random.choice(system.operations)
 
 
 def _times(random: Random, system: System, count: int, edges: Sequence[Seconds], end: Seconds) -> list[Seconds]:

@@ -1,4 +1,4 @@
-"""Random sizes on logarithmic scales, random subsets, and boundary values.
+"""Random sizes on logarithmic scales, random subsets, boundary values, and values that repeat.
 
 >>> random = Random(1)
 >>> sizes = sorted(log_int(random, 1, 1000) for _ in range(1000))
@@ -8,7 +8,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from random import Random
 from typing import TypeVar
 
@@ -26,6 +26,7 @@ STRING_FAMILIES = (
     ("state", "log", "term", "data", "value"),
 )
 BOUNDARY_INTEGERS = (0, 1, -1, 2, 9, 10, 11, 99, 100, -10, 2**31, 2**53 + 1)
+SAME_VALUE_CHANCE = 0.2  # A write repeats the previous value of its key, instead of changing it.
 
 
 def on_log_scale(position: float, low: float, high: float) -> float:
@@ -62,6 +63,23 @@ def similar_strings(random: Random, max_count: int = 5) -> list[str]:
     pool = [*family[:3], *random.sample(family[3:], len(family) - 3)]
     pool[:3] = random.sample(pool[:3], 3)
     return [*pool, *(f"{family[0]}{number}{number}{number}" for number in range(count))][:count]
+
+
+def repeating_values(random: Random) -> Callable[[str], str]:
+    """Return a function that draws the next value to write to a key, from the two or three values of one trial.
+
+    Unique values show which write a read has seen, but they hide a bug that compares values instead of versions. These
+    values mostly alternate, so that a key returns to an earlier value (the ABA problem). A few come twice in a row.
+    """
+    values = random.sample(random.choice(STRING_FAMILIES), random.choice((2, 2, 2, 3)))
+    latest: dict[str, str] = {}
+
+    def next_value(key: str) -> str:
+        if key not in latest or random.random() >= SAME_VALUE_CHANCE:
+            latest[key] = random.choice([value for value in values if value != latest.get(key)])
+        return latest[key]
+
+    return next_value
 
 
 def boundary_integer(random: Random) -> int:
