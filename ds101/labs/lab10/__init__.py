@@ -12,7 +12,7 @@ no Byzantine faults.
 - pictures.py  the figure of the notebook
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
-- analysis/    the requests and replies of a run, its final reads, and the writes that replaced each value
+- analysis/    a run's requests, replies and final reads, the writes that replaced each value, and the stages' aims
 """
 
 from typing import TYPE_CHECKING

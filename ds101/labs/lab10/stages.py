@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from operator import itemgetter
 
 from ds101.history import Call
+from ds101.labs.lab10.analysis import situations
 from ds101.labs.lab10.given import Read, Write
 from ds101.labs.lab10.scenarios import systems
+from ds101.labs.lab10.scenarios.repeated_values import audited_writes
 from ds101.labs.lab10.scenarios.restarts import restarting_coordinator
 from ds101.labs.stages import ModelCheckStage
 from ds101.labs.stages.builder import StageBuilder
@@ -41,11 +43,18 @@ MODEL_CHECK_STAGES = (
 )
 
 _consistent = _builder(CONSISTENT)
-LATE_REPLIES = _consistent.simulation("late replies", TrialGenerator(restarting_coordinator, 6))
+LATE_REPLIES = _consistent.simulation(
+    "late replies", TrialGenerator(restarting_coordinator, 6), aim=situations.LATE_REPLY
+)
 CONSISTENT_STAGES = (
-    _consistent.simulation("shifting majorities", TrialGenerator(systems.shifting_majorities, 80)),
-    _consistent.simulation("contention", TrialGenerator(systems.contended_register, 16)),
-    _consistent.simulation("stale replicas", TrialGenerator(systems.sequential_register, 40)),
+    _consistent.simulation(
+        "shifting majorities", TrialGenerator(systems.shifting_majorities, 70), aim=situations.DIFFERENT_MAJORITIES
+    ),
+    _consistent.simulation("repeated values", TrialGenerator(audited_writes, 40), aim=situations.RESTORED_VALUE),
+    _consistent.simulation(
+        "contention", TrialGenerator(systems.contended_register, 16), aim=situations.OVERLAPPING_WRITES
+    ),
+    _consistent.simulation("stale replicas", TrialGenerator(systems.sequential_register, 30)),
     _consistent.simulation("crashes", TrialGenerator(systems.small_registers, 80, crash_share=0.75)),
     _consistent.simulation("faults", TrialGenerator(systems.registers, 60, crash_share=0.2)),
     _consistent.processes(FullTrials(lambda random: systems.for_processes(systems.registers(random, 5)))),

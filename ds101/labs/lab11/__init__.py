@@ -11,7 +11,7 @@ request arrives at most once. Clocks run at the same rate, and there are no Byza
 - pictures.py  the figures of the notebook
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
-- analysis/    the final reads of a run, and a reference model of the set
+- analysis/    the final reads of a run, a reference model of the set, and the stages' aims
 """
 
 from typing import TYPE_CHECKING

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from random import Random
 
+from ds101.labs.lab11.analysis import situations
 from ds101.labs.lab11.scenarios import limits
 from ds101.labs.lab11.scenarios.systems import (
     SHORT_PERIOD,
     baskets,
     counters,
+    distinct_baskets,
+    distinct_rumors,
     for_processes,
     rumors,
     smaller_amounts,
@@ -49,13 +53,24 @@ def _limit_stages(
 ) -> list[SimulationStage]:
     """Return a part's stages that exceed common limits, each of which has one trial."""
     systems = {
-        "many writers": partial(limits.many_writers, task, updates, writers),
-        "long partition": partial(limits.long_partition, task, updates),
-        "many updates": partial(limits.backlog, task, updates),
+        "many writers": (partial(limits.many_writers, task, updates, writers), situations.ALL_WRITERS),
+        "long partition": (partial(limits.long_partition, task, updates), situations.LONG_PARTITION),
+        "many updates": (partial(limits.backlog, task, updates), situations.BACKLOG),
     }
     if long_history:
-        systems["long history"] = partial(long_history, task)
-    return [_builder(part).simulation(name, TrialGenerator(system, 1)) for name, system in systems.items()]
+        systems["long history"] = (partial(long_history, task), situations.LONG_HISTORY)
+    builder = _builder(part)
+    return [builder.simulation(name, TrialGenerator(system, 1), aim=aim) for name, (system, aim) in systems.items()]
+
+
+def _similar_names(part: str, task: limits.Task, count: int) -> SimulationStage:
+    """Return a stage in which n1 receives a dozen updates or more, while n10 and n11 receive their first ones."""
+
+    def system(random: Random) -> System:
+        # Eleven nodes are expensive, so these trials are short.
+        return replace(task(random, 11), max_operations=30, max_faults=2, max_outage=10)
+
+    return _builder(part).simulation("similar names", TrialGenerator(system, count, crash_share=0, head_start_share=1))
 
 
 LARGE_CLUSTER = _builder("Rumor").simulation("60 nodes", TrialGenerator(partial(rumors, n=60), 2))
@@ -63,16 +78,19 @@ _SIMULATED_RUMORS, _REAL_RUMORS = _stages("Rumor", rumors, count=30, processes=8
 RUMOR_STAGES = (_SIMULATED_RUMORS, LARGE_CLUSTER, _REAL_RUMORS)
 # The message limit does not apply to these stages, because a node may send a message for each of their many requests.
 _RUMOR_LIMITS = _limit_stages("Rumor", rumors, limits.distinct_news, writers=12)
-DISSEMINATION_STAGES: tuple[Stage, ...] = (_SIMULATED_RUMORS, LARGE_CLUSTER, *_RUMOR_LIMITS, _REAL_RUMORS)
+_RUMOR_NAMES = _similar_names("Rumor", distinct_rumors, count=3)
+DISSEMINATION_STAGES: tuple[Stage, ...] = (_SIMULATED_RUMORS, LARGE_CLUSTER, _RUMOR_NAMES, *_RUMOR_LIMITS, _REAL_RUMORS)
 
-_SIMULATED_COUNTERS, _REAL_COUNTERS = _stages("Tally", counters, count=90, processes=3)
+_SIMULATED_COUNTERS, _REAL_COUNTERS = _stages("Tally", counters, count=78, processes=3)
 _COUNTER_LIMITS = _limit_stages(
     "Tally", counters, limits.distinct_counts, writers=11, long_history=limits.long_count_history
 )
-COUNTER_STAGES: tuple[Stage, ...] = (_SIMULATED_COUNTERS, *_COUNTER_LIMITS, _REAL_COUNTERS)
+_COUNTER_NAMES = _similar_names("Tally", counters, count=6)
+COUNTER_STAGES: tuple[Stage, ...] = (_SIMULATED_COUNTERS, _COUNTER_NAMES, *_COUNTER_LIMITS, _REAL_COUNTERS)
 
-_SIMULATED_SETS, _REAL_SETS = _stages("Basket", baskets, count=280, processes=3)
+_SIMULATED_SETS, _REAL_SETS = _stages("Basket", baskets, count=255, processes=3)
 _SET_LIMITS = _limit_stages(
     "Basket", baskets, limits.distinct_additions, writers=11, long_history=limits.long_basket_history
 )
-SET_STAGES: tuple[Stage, ...] = (_SIMULATED_SETS, *_SET_LIMITS, _REAL_SETS)
+_SET_NAMES = _similar_names("Basket", distinct_baskets, count=12)
+SET_STAGES: tuple[Stage, ...] = (_SIMULATED_SETS, _SET_NAMES, *_SET_LIMITS, _REAL_SETS)

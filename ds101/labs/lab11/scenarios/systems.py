@@ -62,6 +62,11 @@ def rumors(random: Random, n: int = 0) -> System:
     )
 
 
+def distinct_rumors(random: Random, n: int) -> System:
+    """Nodes that hear different news every time, so that no other report hides one that was lost."""
+    return replace(rumors(random, n), operations=[lambda turn: Tell(f"news {turn.number}")])
+
+
 def _cluster_size(random: Random) -> int:
     """Draw the number of nodes. Small clusters are cheap, and with 11 nodes one name is a prefix of others."""
     return random.choices((2, 3, 4, 5, 11), weights=(10, 10, 2, 2, 1))[0]
@@ -100,6 +105,20 @@ def baskets(random: Random, n: int = 0) -> System:
             lambda _: Look(),
         ],
     )
+
+
+def distinct_baskets(random: Random, n: int) -> System:
+    """Nodes that add a new item every time, so that no other addition hides one that was lost."""
+    items: list[str] = []
+
+    def add(turn: Turn) -> Add:
+        items.append(f"item {turn.number}")
+        return Add(items[-1])
+
+    def remove(_: Turn) -> list[Look | Remove]:
+        return [Look(), Remove(random.choice(items or ["nothing"]))]
+
+    return replace(_gossiping_nodes(random, n), operations=[add, add, remove])
 
 
 def for_processes(system: System) -> System:
