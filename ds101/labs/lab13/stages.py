@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
+from ds101.labs.lab13.analysis.situations import REELECTION, SECOND_TERM, TAKEOVER, VOTE_WITHOUT_LEADER
 from ds101.labs.lab13.harness.nodes import nodes_of
 from ds101.labs.lab13.scenarios.divergent_logs import (
     keeps_donor_isolated,
@@ -38,19 +39,26 @@ def _builder(part: str) -> StageBuilder:
 
 _follower = _builder("Follower")
 FOLLOWER = _follower.simulation("single follower", TrialGenerator(follower, 200, FOLLOWER_CRASH_SHARE))
-VOTER = _follower.simulation("follower without a leader", TrialGenerator(leaderless_voter, 40, FOLLOWER_CRASH_SHARE))
+VOTER = _follower.simulation(
+    "follower without a leader", TrialGenerator(leaderless_voter, 40, FOLLOWER_CRASH_SHARE), aim=VOTE_WITHOUT_LEADER
+)
 
 _leader = _builder("Leader")
 LEADER_TAKEOVER = _leader.simulation(
-    "follower that becomes leader", TrialGenerator(partial(takeover, replies=False), 40, CRASH_SHARE)
+    "follower that becomes leader", TrialGenerator(partial(takeover, replies=False), 40, CRASH_SHARE), aim=TAKEOVER
 )
-LEADER = _leader.simulation("leader among test peers", TrialGenerator(leader, 40, CRASH_SHARE))
-REELECTED_LEADER = _leader.simulation("leader that is elected again", reelection_trials)
+LEADER = _leader.simulation("leader among test peers", TrialGenerator(leader, 40, CRASH_SHARE), aim=SECOND_TERM)
+REELECTED_LEADER = _leader.simulation("leader that is elected again", reelection_trials, aim=REELECTION)
 
 _store = _builder("Store")
-STORE_TAKEOVER = _store.simulation("follower that becomes leader", TrialGenerator(takeover, 50, CRASH_SHARE))
+STORE_TAKEOVER = _store.simulation(
+    "follower that becomes leader", TrialGenerator(takeover, 50, CRASH_SHARE), aim=TAKEOVER
+)
+STORE_REPEATS = _store.simulation(
+    "repeated values", TrialGenerator(partial(takeover, repeats=True), 30, crash_share=0), aim=TAKEOVER
+)
 STORE_LEADER = _store.simulation(
-    "leader among test peers", TrialGenerator(partial(leader, checks_deadline=False), 16, CRASH_SHARE)
+    "leader among test peers", TrialGenerator(partial(leader, checks_deadline=False), 16, CRASH_SHARE), aim=SECOND_TERM
 )
 STORE_CLUSTERS = (
     _store.simulation("cluster", TrialGenerator(cluster, 50, CRASH_SHARE)),
@@ -65,7 +73,9 @@ LOST_SNAPSHOTS = _compact.simulation("lost snapshots", lost_snapshot_trials)
 INTERRUPTED_SNAPSHOTS = _compact.simulation("interrupted snapshots", interrupted_snapshot_trials)
 COMPACT_STAGES = (
     _compact.simulation(
-        "follower that becomes leader", TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE)
+        "follower that becomes leader",
+        TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE),
+        aim=TAKEOVER,
     ),
     _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 60, SNAPSHOT_CRASH_SHARE)),
     _compact.simulation("busy cluster", TrialGenerator(busy_cluster, 12, SNAPSHOT_CRASH_SHARE)),

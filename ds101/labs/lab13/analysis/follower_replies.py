@@ -31,6 +31,9 @@ def check_replies(run: Run, kind: str) -> CheckResult:
     for event, following in pairwise([*_scripted_events(run), None]):
         if event is None or event.kind == "crash":
             continue
+        if event.kind == "send":  # The node has started an election.
+            states = {state.in_term(event.body["term"])._replace(voted_for=STUDENT) for state in states}
+            continue
         if event.kind == "restart":
             started_at, knows_leader = event.at, False
             continue
@@ -58,14 +61,19 @@ def check_replies(run: Run, kind: str) -> CheckResult:
 
 
 def _scripted_events(run: Run) -> Iterator[Event]:
-    """Yield the crashes and restarts of n1 and the script's messages to it, for as long as it is only a follower."""
+    """Yield the crashes, restarts and vote requests of n1 and the script's messages to it, until it may be a leader."""
+    latest_timer = ""
     for event in run.trace:
         if event.node != STUDENT:
             continue
         is_scripted = event.kind == "deliver" and event.src not in run.classes
-        if (event.kind, event.type) == ("send", "RequestVote") or (is_scripted and event.type not in REPLY_TYPES):
+        if (event.kind, event.type) == ("deliver", "Vote") or (is_scripted and event.type not in REPLY_TYPES):
             return
-        if is_scripted or event.kind in ("crash", "restart"):
+        if event.kind == "fire":
+            latest_timer = event.id
+        if event.kind == "crash" and event.cause == latest_timer:  # It may have stored a term that it never sent.
+            return
+        if is_scripted or event.kind in ("crash", "restart") or (event.kind, event.type) == ("send", "RequestVote"):
             yield event
 
 

@@ -47,8 +47,8 @@ class Timing(NamedTuple):
 
         Args:
             most_entries: The value of MOST_ENTRIES.
-            **options: `roles` lists the role of each node: "student", "passive" for a student's node that never starts
-                an election, or a key of `PEERS`. By default, all nodes are the student's. `scripted` means that a
+            **options: `roles` lists the role of each node: a key of `STUDENT_ROLES` for a node that runs the
+                student's code, or a key of `PEERS`. By default, all nodes are the student's. `scripted` means that a
                 client plays the earlier leaders, `measured` that the nodes report their size, `inspected` that they
                 obey `ExpireElectionTimer`, and `real` that the trial runs on real processes.
         """
@@ -62,7 +62,11 @@ class Timing(NamedTuple):
 
 
 FASTEST, FAST, SLOW = Timing(0.02, 0.04, 0.005), Timing(0.06, 0.12, 0.02), Timing(0.4, 0.9, 0.1)
-NEVER = (1000.0, 2000.0)
+STUDENT_ROLES: dict[str, Settings] = {
+    "student": {},
+    "patient": {"ELECTION_TIMEOUT": (4 * FAST.min_timeout, 4 * FAST.max_timeout)},
+    "passive": {"ELECTION_TIMEOUT": (1000.0, 2000.0)},  # This node never starts an election.
+}
 
 
 def nodes_of(part: str) -> Callable[[Parts], Nodes]:
@@ -74,7 +78,7 @@ def nodes_of(part: str) -> Callable[[Parts], Nodes]:
         def node(role: str) -> type[Node]:
             if role in PEERS:
                 return with_settings(PEERS[role][0], **constants, **PEERS[role][1])
-            cls = with_settings(parts[part], **constants | ({"ELECTION_TIMEOUT": NEVER} if role == "passive" else {}))
+            cls = with_settings(parts[part], **constants | STUDENT_ROLES[role])
             cls = with_stub_handlers(cls, EVENTS) if part in ("Follower", "Leader") else cls
             cls = with_expiry(cls) if settings.get("inspected") else cls
             return measurable(cls) if settings.get("measured") else cls

@@ -5,14 +5,17 @@ from __future__ import annotations
 from math import inf
 from typing import Any
 
+from ds101.history import Call
 from ds101.labs.lab12.given import ElectionTimeout, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, Replica, Request
 from ds101.labs.lab13.harness.follower_model import FollowerModel
 from ds101.labs.lab13.harness.responder import Responder, is_own
 from ds101.model.messages import Message
 from ds101.model.node import on
+from ds101.units import Seconds
 
 STUDENT = "n1"
+ELECTION_WAIT = 3  # In maximum election timeouts. A timer that runs freely can take two before an election begins.
 
 
 class SetReachable(Message):
@@ -42,14 +45,27 @@ class Replicate(Message):
     __ds101_shown_as__ = ("send entries", "node", "back", "count")
 
 
+class AwaitLeader(Message):
+    """A command to reply when the next AppendEntries of n1 arrives, so that a script need not guess when n1 wins."""
+
+    __ds101_shown_as__ = ("wait until n1 leads",)
+
+
 class Done(Message):
     """The reply to a command."""
 
     __ds101_shown_as__ = ("done",)
 
 
+def await_leader(peer: str, max_timeout: Seconds, after: Seconds = 0.0) -> Call:
+    """Return a call to a test peer that lasts until n1 is the leader, or until it has had enough time to become one."""
+    return Call(peer, AwaitLeader(), ELECTION_WAIT * max_timeout, after)
+
+
 class Peer(Replica):
     """A test peer. It has a single handler, so that a pre-vote that extends `RequestVote` is not taken for one."""
+
+    waiting_clients: tuple[str, ...] = ()  # These have sent `AwaitLeader`.
 
     @on(Message)
     def receive(self, message: Message, sender: str) -> None:
@@ -57,8 +73,14 @@ class Peer(Replica):
             context: Any = self._context
             for reply in Responder(self.id, context.network.machines[sender]).answers(message, sender):
                 self.send(sender, reply)
+        elif isinstance(message, AwaitLeader):
+            self.waiting_clients += (sender,)
         else:
             self.handle(message, sender)
+            if self.waiting_clients and sender == STUDENT and isinstance(message, AppendEntries):
+                for client in self.waiting_clients:
+                    self.send(client, Done())
+                self.waiting_clients = ()
 
     def handle(self, message: Message, sender: str) -> None:
         """Handle one of the lab's messages, or ignore it if this peer has no use for it."""

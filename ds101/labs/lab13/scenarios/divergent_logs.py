@@ -15,7 +15,7 @@ from ds101.history import Call
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
 from ds101.labs.lab13.harness.nodes import FAST, FASTEST, SLOW, Timing
-from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable
+from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable, await_leader
 from ds101.labs.lab13.harness.snapshot_relay import SendSnapshot
 from ds101.labs.lab13.scenarios.log_histories import SPACING, TIMING
 from ds101.labs.lab13.scenarios.systems import REPLICATION_INTERVALS, WHOLE_LOG
@@ -41,7 +41,7 @@ SNAPSHOT_FIRST_CHANCE = 0.7  # The snapshot is the first message of its term tha
 
 
 class _Reelections:
-    """The calls of one client, which directs the test peers. It waits for nothing, so any call may come too early."""
+    """The calls of one client, which directs the test peers. It waits only for the elections of n1."""
 
     def __init__(self, random: Random, peers: Sequence[str], timing: Timing) -> None:
         self.random, self.peers, self.timing = random, peers, timing
@@ -72,8 +72,10 @@ class _Reelections:
             self._call(rival, Replicate(node, WHOLE_LOG, WHOLE_LOG))
 
     def await_election(self) -> None:
-        """Wait until n1 has timed out and won."""
-        self.wait(self.timing.max_timeout + 2 * self.timing.heartbeat)
+        """Wait until n1 has timed out and won, and has begun to repair its followers' logs."""
+        self.wait(self.timing.heartbeat)  # The last messages of its previous term may still be in flight.
+        self.calls.append(await_leader(self.peers[0], self.timing.max_timeout, after=self._delay))
+        self._delay = 2 * self.timing.heartbeat
 
     def _call(self, node: str, message: Message) -> None:
         self.calls.append(Call(node, message, self.timing.heartbeat / 10, after=self._delay))

@@ -10,19 +10,20 @@ from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
 from ds101.labs.lab13.harness.follower_model import FollowerModel, common_length
 from ds101.labs.lab13.harness.nodes import NO_COMPACTION, Timing
-from ds101.labs.lab13.harness.peers import STUDENT
+from ds101.labs.lab13.harness.peers import STUDENT, await_leader
 from ds101.labs.lab13.scenarios.systems import AUDITOR, REPLICATION_INTERVALS, draw_keys, draw_value
 from ds101.trials import System
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP
-from ds101.trials.scales import log_int
+from ds101.trials.scales import log_int, repeating_values
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 
 TIMING = Timing(5.0, 10.0, 1.5)  # The script ends long before n1 can start an election.
 SPACING = 0.005  # The time between two messages of a script, in seconds.
 PROBES_AT = 1.0  # seconds
+TERM_SPREAD = 100  # A node cannot start this many elections during one term of a script.
 CLIENTS = ("c1", "c11", "ada", "bob", "eve")
 
 FAILED_ELECTION_CHANCE = 0.45  # One more election fails before the next leader wins.
@@ -33,16 +34,20 @@ WRITE_CHANCE = 0.8  # A new request is a write instead of a read.
 DELIVERY_CHANCE = 0.85  # A message reaches n1 right away.
 LATE_COPY_CHANCE = 0.3  # After a message is sent, a copy of a recent one arrives.
 OLD_TERM_PROBE_CHANCE = 0.6  # A request of the old term follows a change of term, which a crash may have undone.
-VOTER_RESTART_CHANCE = 0.4  # A leaderless voter also restarts after a request for its vote.
+VOTER_RESTART_CHANCE = 0.4  # A leaderless voter also restarts between two requests for its vote.
 EARLY_COMMIT_CHANCE = 0.6  # The last leader announces its commit index before n1 has the entries.
 
 
 class _Script:
     """A sequence of leaders, and the messages that reach n1. Some arrive late, twice or never."""
 
-    def __init__(self, random: Random) -> None:
+    def __init__(self, random: Random, repeats: bool = False) -> None:
         self.random = random
         self.keys = draw_keys(random)
+        self._next_value = None
+        if repeats:  # With one key, a write often finds its value already there.
+            self.keys = self.keys[:1]
+            self._next_value = repeating_values(random)
         self.term = 0
         self.committed = 0
         self.log: list[Entry] = []
@@ -109,7 +114,7 @@ class _Script:
                 number = earlier[-1].number + random.choice((1, 1, 8))
             value = None
             if random.random() < WRITE_CHANCE:
-                value = draw_value(random, f"{client}-{number}")
+                value = self._next_value(self.keys[0]) if self._next_value else draw_value(random, f"{client}-{number}")
             earlier.append(Request(client, number, random.choice(self.keys), value))
         return earlier[-1]
 
@@ -172,26 +177,40 @@ def follower(random: Random) -> System:
     return _scripted(_Script(random), ("student",), NO_COMPACTION)
 
 
+def _with_spread_terms(message: AppendEntries | RequestVote) -> AppendEntries | RequestVote:
+    """Multiply every term in a message by `TERM_SPREAD`."""
+    term = TERM_SPREAD * message.term
+    if isinstance(message, RequestVote):
+        return RequestVote(term, message.last_log_index, TERM_SPREAD * message.last_log_term)
+    entries = [Entry(TERM_SPREAD * entry.term, entry.request) for entry in message.entries]
+    previous_term = TERM_SPREAD * message.prev_log_term
+    return AppendEntries(term, message.leader_commit, message.prev_log_index, previous_term, entries)
+
+
 def leaderless_voter(random: Random) -> System:
     """A follower that has no excuse for refusing a vote, because it cannot believe that a leader is alive.
 
-    Its messages are more than an election timeout apart, and it restarts after each contact with a leader.
+    It restarts after it has heard from a leader, and each vote request follows more than an election timeout of
+    silence. It may start elections in that time, so it is cut off from its peers and the script's terms are far apart.
     """
-    spacing = TIMING.max_timeout + 2
+    at = 0.0
+    knows_leader = False
     calls = []
-    crashes: list[FaultEvent] = []
-    for slot, message in enumerate(_Script(random).delivered):
-        at = spacing * slot
-        calls.append(TimedCall(STUDENT, message, SPACING, at=at))
-        if isinstance(message, AppendEntries) or random.random() < VOTER_RESTART_CHANCE:
-            crashes += begin_and_end(at + 1, at + 1 + SPACING, "crash", STUDENT, number=slot)
+    events = [FaultEvent(0.0, "partition", ((STUDENT,), ("n2", "n3")))]
+    for number, message in enumerate(_Script(random).delivered, start=1):
+        if isinstance(message, RequestVote):
+            if knows_leader or random.random() < VOTER_RESTART_CHANCE:
+                events += begin_and_end(at + 1, at + 1 + SPACING, "crash", STUDENT, number=number)
+            at += TIMING.max_timeout + 2
+        knows_leader = isinstance(message, AppendEntries)
+        calls.append(TimedCall(STUDENT, _with_spread_terms(message), SPACING, at=at))
     return System(
         nodes=node_names(3),
         unit=2 * SPACING,
         settings=TIMING.settings(roles=("student", "supporter", "supporter"), scripted=True),
         crashable=[STUDENT],
         fixed_workload={"c1": calls},
-        fixed_faults=crashes,
+        fixed_faults=events,
     )
 
 
@@ -232,9 +251,9 @@ def _final_requests(script: _Script) -> list[Request]:
     return [*before, *retries, *after]
 
 
-def takeover(random: Random, compacts: bool = False, replies: bool = True) -> System:
+def takeover(random: Random, compacts: bool = False, replies: bool = True, repeats: bool = False) -> System:
     """A follower that finally becomes the leader, which reveals its commit index and the state of its store."""
-    script = _Script(random)
+    script = _Script(random, repeats)
     most_entries = log_int(random, 1, 6) if compacts else NO_COMPACTION
     system = _scripted(script, ("student", "supporter", "supporter"), most_entries)
     update = [Call(STUDENT, message, SPACING) for message in _last_leader(script, compacts)]
@@ -245,4 +264,5 @@ def takeover(random: Random, compacts: bool = False, replies: bool = True) -> Sy
         return Call(STUDENT, request, heartbeats * TIMING.heartbeat)
 
     first, *rest = [call(request) for request in _final_requests(script)]
-    return replace(system, audit={AUDITOR: [*update, replace(first, after=TIMING.max_timeout + 1), *rest]})
+    election = await_leader("n2", TIMING.max_timeout)
+    return replace(system, audit={AUDITOR: [*update, election, replace(first, after=TIMING.heartbeat), *rest]})

@@ -7,7 +7,7 @@ from dataclasses import replace
 from random import Random
 
 from ds101.history import Call
-from ds101.labs.lab13.given import OLDER, Request
+from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Request
 from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer
 from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, Timing
 from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable
@@ -282,27 +282,31 @@ def growth_trials(random: Random, _: int) -> Iterator[Trial]:
     """Yield trials in which two clients write, read and retry, and the nodes report their size early and late.
 
     The first trial is short, because a log that is never compacted makes the second very slow. In it, n3 is down.
+    Only n1 can win an election, because it starts with the best log and the other two nodes cannot reach each other.
     """
-    settings = FAST.settings(20, roles=("student", "passive", "passive"), measured=True, inspected=True)
+    settings = FAST.settings(20, roles=("student", "patient", "patient"), measured=True)
     for total, running in ((2 * FEW_REQUESTS, 2), (MANY_REQUESTS, 3)):
-        crashes = []
+        fault = FaultEvent(0.0, "partition", (("n2",), ("n3",)))
         if running == 2:
-            crashes.append(FaultEvent(0.0, "crash", ("n3",)))
+            fault = FaultEvent(0.0, "crash", ("n3",))
         yield Trial(
             n=None,
             seed=random.randrange(2**31),
             seconds=1.0,
             workload={"c1": _growth_calls(total, node_names(running))},
             latency=(0.001, 0.001),
-            faults=FaultSchedule(tuple(crashes), 0.0),
+            faults=FaultSchedule((fault,), 0.0),
             settings=settings,
         )
 
 
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
     """Return `total` requests, with measurements of the running nodes shortly before `FEW_REQUESTS` and `total`."""
-    # Otherwise, a passive node that has just started may refuse to vote for as long as its very long timeout.
-    calls = [Call(STUDENT, ExpireElectionTimer(), 0.1), Call(STUDENT, Request("ada", 1, "x"), 0.1, after=1.0)]
+    first = Request("ada", 1, "x")
+    calls = [
+        Call(STUDENT, AppendEntries(1, 0, 0, 0, [Entry(1, first)]), 0.1),
+        Call(STUDENT, first, 0.1, after=RECOVERY_TIMEOUTS * FAST.max_timeout),
+    ]
     for number in range(2, total + 2):
         client, key = ("bob", "y") if number % 2 else ("ada", "x")
         is_read = number % 5 == 0
