@@ -36,7 +36,7 @@ from ds101.labs.isolated_call import Returned
 from ds101.labs.prerequisites import prerequisite_hint
 from ds101.labs.report import Report
 from ds101.labs.report_html import for_feedback
-from ds101.labs.specification import find_lab
+from ds101.labs.specification import Property, find_lab
 from ds101.verdict import Verdict as CheckVerdict
 
 NOT_REACHED = (
@@ -47,6 +47,7 @@ INTERNAL_ERROR = "The autograder failed with an internal error ({}). This needs 
 NO_REQUIRED_BEHAVIOR = "The solution never showed any of the behavior that this task requires."
 NOT_INSTALLED = "The solution needs {}, which is not installed on the grading machine."
 NOT_INSPECTED = "The solution could not be inspected for library code that solves the task."
+RULE_COST_POINTS = "The solution lost points for this rule, which does not mean that it has a bug."
 MAX_ERROR_LENGTH = 300  # characters
 VERDICT_NAMES: Mapping[CheckVerdict, Verdict] = {
     CheckVerdict.HOLDS: "holds",
@@ -163,14 +164,24 @@ def grade_from_report(question: Question, report: Report) -> QuestionGrade:
         reason = f"The check was inconclusive for {len(inconclusive)} of {len(verdicts)} properties: {names}. "
         reason += f"The properties that hold are worth {report.points} of {question.points:g}."
     explanations = tuple(
-        (prop.title, report.explain(prop)) for prop in report.asked if _verdict(report, prop.title) != "holds"
+        (prop.title, _explanation(report, prop)) for prop in report.asked if _verdict(report, prop.title) != "holds"
     )
     points = None if inconclusive else float(report.points)
-    notes = tuple(filter(None, [report.missed_aims_note]))
+    rules = dict.fromkeys(f"{rule.statement} {RULE_COST_POINTS}" for rule in report.ruled_out.values())
+    notes = tuple(filter(None, [*rules, report.missed_aims_note]))
     return QuestionGrade(
         question.grade_id, points, question.points, verdicts, report.text(), for_feedback(report), reason,
         question.seed, question.size, explanations=explanations, notes=notes,
     )  # fmt: skip
+
+
+def _explanation(report: Report, prop: Property) -> str:
+    """Return a property's full result. A rule against a technique is explained only for the first that it blocks."""
+    if rule := report.ruled_out.get(prop.title):
+        first = next(other for other in report.asked if report.ruled_out.get(other.title) == rule)
+        if first is not prop:
+            return f"This property is blocked by the same lab rule as {first.display_name!r}."
+    return report.explain(prop)
 
 
 def with_dependency_hints(questions: Sequence[Question], grades: Sequence[QuestionGrade]) -> tuple[QuestionGrade, ...]:

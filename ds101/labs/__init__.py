@@ -27,6 +27,7 @@ lab01: 0 of 1 points
 - export_solution.py    exporting the solution from a notebook that is being graded
 - missing_packages.py   keeping a failed import from aborting its cell during grading
 - graded_kernel.py      the kernel that runs a submission during grading
+- ruled_out.py          `RuledOut`, a rule against a technique, which a report names as the cause of a failure
 - results.py            the verdicts and the points of a check
 - report.py             the report that a student reads
 - report_content.py     what that report says

@@ -113,7 +113,9 @@ class ReportContent(Results):
 
     def remarks(self, *, with_common_cause: bool = True) -> list[Remark]:
         """Return the notes. A short report leaves out the common cause, which does not change what to do next."""
-        remarks = [Remark(finding.note) for finding in self.findings.values()]
+        shown = self.ruled_out.get(self.explained.title) if self.explained else None
+        remarks = [Remark(rule.statement) for rule in self.ruled_out.values() if rule != shown]
+        remarks += [Remark(finding.note) for finding in self.findings.values()]
         if self.outcome not in (None, ReplayOutcome.STILL_BROKEN):
             remarks.append(Remark("One run proves little. Run the whole check", self.calls(self.asked[0]).check()))
         else:
@@ -121,7 +123,9 @@ class ReportContent(Results):
                 remarks.append(Remark(self.common_cause))
             failed = self.failed | self.failed_before
             for prop in self.asked:
-                if self.verdict_of(prop) not in (None, Verdict.HOLDS) and not self.findings[prop.title].to_do:
+                if self.verdict_of(prop) in (None, Verdict.HOLDS) or prop.title in self.ruled_out:
+                    continue
+                if not self.findings[prop.title].to_do:
                     remarks.append(Remark(prerequisite_hint(self.lab, self.lab.last_part_of(prop), failed)))
         remarks.append(Remark(self.missed_aims_note))
         return [remark for remark in dict.fromkeys(remarks) if remark.text]
@@ -129,7 +133,8 @@ class ReportContent(Results):
     @property
     def common_cause(self) -> str:
         """The note that one bug may have broken several properties."""
-        failures = [prop for prop in self.asked if prop.title in self.broken and not self.findings[prop.title].to_do]
+        bugs = self.broken - self.ruled_out.keys()
+        failures = [prop for prop in self.asked if prop.title in bugs and not self.findings[prop.title].to_do]
         if len(failures) < 2 or self.explained not in failures or not self.first:
             return ""
         origin = self.findings[self.first].origin
@@ -188,7 +193,7 @@ class ReportContent(Results):
     def reason_of(self, prop: Property) -> str:
         """Return the reason why a property does not hold, on one line, unless the report explains it in full."""
         finding = self.findings.get(prop.title)
-        if finding is None or finding.verdict is Verdict.HOLDS or finding.to_do:
+        if finding is None or finding.verdict is Verdict.HOLDS or finding.to_do or prop.title in self.ruled_out:
             return ""
         if self.explained and finding.headline == self.findings[self.explained.title].headline:
             return ""
@@ -204,6 +209,10 @@ class ReportContent(Results):
             return NEUTRAL_SYMBOL
         return VERDICT_SYMBOLS[finding.verdict]
 
+    def symbol_beside_name(self, prop: Property) -> str:
+        """Return the symbol for a property's name. A ruled-out technique breaks a lab's rule, and not the property."""
+        return NEUTRAL_SYMBOL if prop.title in self.ruled_out else self.symbol_of(prop)
+
     def status_of(self, prop: Property) -> str:
         """Return a property's points or the outcome of the replay, or an empty string if it has not been checked."""
         finding = self.findings.get(prop.title)
@@ -213,7 +222,8 @@ class ReportContent(Results):
             return "to do"
         if self.outcome:
             return self.outcome.value
-        return f"{self.points_by_title[prop.title]}/{prop.points}"
+        points = f"{self.points_by_title[prop.title]}/{prop.points}"
+        return f"{points}, blocked by a lab rule" if prop.title in self.ruled_out else points
 
     def calls(self, prop: Property) -> Calls:
         """Return the ways to check a property's parts again."""

@@ -195,7 +195,7 @@ class _Terminal:
 
     def _announce(self, report: Report) -> None:
         """Name the first failure at once, because the other properties can take much longer."""
-        if report.mistake or report.todo:
+        if report.mistake or report.todo or report.first in report.ruled_out:
             return
         name = report.lab.property(report.first).display_name
         if report.from_saved:

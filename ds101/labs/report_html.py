@@ -119,7 +119,7 @@ def _item(report: ReportContent, prop: Property) -> str:
 
 
 def _label(report: ReportContent, prop: Property, tag: str = "span") -> str:
-    label = f"{_colored(report.symbol_of(prop))} <{tag}>{escape(prop.display_name)}</{tag}>"
+    label = f"{_colored(report.symbol_beside_name(prop))} <{tag}>{escape(prop.display_name)}</{tag}>"
     status = report.status_of(prop)
     return f"{label} ({status})" if status else label
 

@@ -72,7 +72,7 @@ def _property_lines(
     shown = {""}  # A single crash breaks many properties for the same reason, which is printed only once.
     for prop in properties:
         status = report.status_of(prop)
-        yield f"  {report.symbol_of(prop)} {prop.display_name}" + (f"  ({status})" if status else "")
+        yield f"  {report.symbol_beside_name(prop)} {prop.display_name}" + (f"  ({status})" if status else "")
         reason = report.reason_of(prop)
         if report.verdict_of(prop) in with_reason and reason not in shown:
             shown.add(reason)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from ds101.checks.result import CheckResult
 from ds101.host import IN_BROWSER
 from ds101.labs.replay_outcome import ReplayOutcome, outcome_of
+from ds101.labs.ruled_out import RuledOut, ruled_out_in
 from ds101.labs.specification import Lab, Parts, Property
 from ds101.verdict import Verdict
 
@@ -79,6 +80,11 @@ class Results:
     def broken(self) -> frozenset[str]:
         """The titles of the broken properties."""
         return frozenset(title for title, finding in self.findings.items() if finding.verdict is Verdict.BROKEN)
+
+    @property
+    def ruled_out(self) -> dict[str, RuledOut]:
+        """The lab's rule for each property that is broken only because the solution uses a ruled-out technique."""
+        return {title: rule for title, finding in self.findings.items() if (rule := ruled_out_in(finding))}
 
     @property
     def failed(self) -> frozenset[str]:

@@ -35,6 +35,7 @@ from ds101.draw.text_format import join_names
 from ds101.errors import Mistake
 from ds101.labs.course_points import released_points
 from ds101.labs.name_clashes import rename_clashing_types
+from ds101.labs.ruled_out import RuledOut
 
 if TYPE_CHECKING:
     from ds101.explorer import View
@@ -274,6 +275,7 @@ class Lab:
         graded: False if the lab's notebook has no graded check, so that its points are only for practice.
         handles: For a part whose stages ignore the events of later tasks, the names of the types that it must handle.
             A report can then name a missing handler.
+        ruled_out: The lab's rules against techniques that its checks would otherwise report as other violations.
     """
 
     name: str
@@ -284,6 +286,7 @@ class Lab:
     checks: tuple[Property, ...] = field(default=(), compare=False, repr=False)
     graded: bool = field(default=True, compare=False, repr=False)
     handles: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False, repr=False)
+    ruled_out: tuple[RuledOut, ...] = field(default=(), compare=False, repr=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "parts", _as_names(self.parts))

@@ -5,14 +5,15 @@ moment, even in the middle of a handler, and it restarts with its storage. Messa
 and delayed without bound, even past a restart, and the network may be partitioned in one or both directions. Clocks run
 at the same rate, and there are no Byzantine faults.
 
-- given.py     the messages, timers, logs and base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- harness/     the test peers that surround a single node
-- analysis/    a reference model of a node, and the votes, leaders and stable period of a run
+- given.py       the messages, timers, logs and base class that students import
+- lab.py         the lab's parts and properties
+- stages.py      the nodes and trials of each stage
+- techniques.py  the techniques that the lab rules out
+- pictures.py    the figures of the notebook
+- properties/    the graded checks
+- scenarios/     the systems from which trials are generated
+- harness/       the test peers that surround a single node
+- analysis/      a reference model of a node, and the votes, leaders and stable period of a run
 """
 
 from typing import TYPE_CHECKING

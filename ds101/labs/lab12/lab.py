@@ -1,6 +1,7 @@
 """The lab's parts and properties."""
 
 from ds101.labs.lab12.properties import task1_voter, task2_candidate, task3_liveness, task3_safety
+from ds101.labs.lab12.techniques import RULED_OUT
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -24,4 +25,5 @@ LAB = Lab(
         task3_liveness.message_complexity,
     ),
     handles={"Voter": ("RequestVote",), "Candidate": ("RequestVote", "ElectionTimeout", "Vote")},
+    ruled_out=RULED_OUT,
 )

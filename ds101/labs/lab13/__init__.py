@@ -5,14 +5,15 @@ the middle of a handler, and it restarts with its storage. All nodes may crash a
 duplicated, reordered and delayed without bound, even past a restart, and the network may be partitioned in one or both
 directions. Clocks run at the same rate, and there are no Byzantine faults.
 
-- given.py     the messages, the log and the base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- harness/     the test peers, a model of a follower, forced elections, and the notebook's client
-- analysis/    a monitor for Raft's rules, a model of the store, and liveness checks
+- given.py       the messages, the log and the base class that students import
+- lab.py         the lab's parts and properties
+- stages.py      the nodes and trials of each stage
+- techniques.py  the techniques that the lab rules out
+- pictures.py    the figures of the notebook
+- properties/    the graded checks
+- scenarios/     the systems from which trials are generated
+- harness/       the test peers, a model of a follower, forced elections, and the notebook's client
+- analysis/      a monitor for Raft's rules, a model of the store, and liveness checks
 """
 
 from typing import TYPE_CHECKING

@@ -4,6 +4,7 @@ from ds101.labs.lab13.properties.task1_follower import log_consistency, vote_gra
 from ds101.labs.lab13.properties.task2_leader import commit_rule, log_replication
 from ds101.labs.lab13.properties.task3_kv_store import availability, election_safety, linearizability, log_matching
 from ds101.labs.lab13.properties.task4_snapshots import bounded_state, snapshot_catch_up, snapshot_safety
+from ds101.labs.lab13.techniques import RULED_OUT
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -26,4 +27,5 @@ LAB = Lab(
         "Follower": ("RequestVote", "AppendEntries"),
         "Leader": ("RequestVote", "AppendEntries", "ElectionTimeout", "Vote", "HeartbeatDue", "AppendReply", "Request"),
     },
+    ruled_out=RULED_OUT,
 )

@@ -46,6 +46,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - harness_nodes.py    building a stage's nodes so that a student's message cannot crash the course's nodes
 - extra_messages.py   how the harness and the properties treat message types that a student defines
 - client_replies.py   checking that each client got a reply of the right type
+- handler_runs.py     a trace as the handlers that ran, each with the messages that it sent
 - violations.py       `Violations`, in which a reference model collects the rules that a run breaks
 - model_check.py      `ModelCheckStage`, which explores every interleaving, and its failure
 - simulation.py       `SimulationStage`, which runs trials in the simulation, and its failure

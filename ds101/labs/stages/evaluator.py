@@ -15,6 +15,7 @@ from ds101.checks.result import CheckResult, holds, inconclusive
 from ds101.errors import Ds101Error, Mistake
 from ds101.host import IN_BROWSER
 from ds101.labs.replay_line import Runtime
+from ds101.labs.ruled_out import ruled_out_in
 from ds101.labs.specification import DEFER, Effort, Parts, Property, find_lab
 from ds101.labs.stages.base import BaseStage, stages_of
 from ds101.labs.stages.discard_output import discard_output
@@ -140,17 +141,22 @@ class StageEvaluator:
             return self._fatal_result
         outcomes: list[StageResult] = []
         in_memory = True
+        ruled_out: Failure | None = None  # This decides the verdict, but the report prefers to show a bug.
         for stage in stages_of(prop):
-            if stage.name not in self._runners:
+            if stage.name not in self._runners or (ruled_out and stage.real_time):
                 continue
             if in_memory and stage.real_time:
                 in_memory = False
                 yield DEFER
             outcomes.append((yield from self._search(prop, stage.name)))
-            if failure := outcomes[-1].failure:
+            ruled_out = ruled_out or outcomes[-1].ruled_out
+            if (failure := outcomes[-1].failure) and not (ruled_out and _adds_nothing(failure, ruled_out)):
                 self._failures[prop.title] = failure
                 self._fatal_result = _with_coverage(failure.result, outcomes[-1:]) if failure.is_slow else None
                 return _with_missed_aims(_with_coverage(failure.with_evidence(prop), outcomes[-1:]), outcomes)
+        if ruled_out is not None:
+            self._failures[prop.title] = ruled_out
+            return _with_missed_aims(ruled_out.with_evidence(prop), outcomes)
         result = _combine(outcomes)
         if IN_BROWSER and result.unseen and any(stage.real_time for stage in stages_of(prop)):
             result = inconclusive(f"{result.headline} {NO_PROCESSES}" if outcomes else NO_PROCESSES)
@@ -224,11 +230,21 @@ class StageEvaluator:
         if stage is None or parsed.line.is_interleaving:
             return replay_with_changed_code(prop, self.parts, line)
         failure = retry_trial(prop, stage, parsed.nodes, parsed.trial())
-        if failure is None or failure.result.to_do:
+        # Only the normal trials can tell whether a solution with a ruled-out technique has a bug as well.
+        if failure is None or failure.result.to_do or ruled_out_in(failure.result):
             return None
         self._failures[prop.title] = failure
         self._fatal_result = failure.result if failure.is_slow else None
         return failure.with_evidence(prop)
+
+
+def _adds_nothing(failure: Failure, ruled_out: Failure) -> bool:
+    """Return whether to ignore a failure that was found after a ruled-out technique had broken the property.
+
+    The technique may explain it. A slow failure would be shared by all properties, and would so cost further points.
+    """
+    rule = ruled_out_in(ruled_out.result)
+    return failure.is_slow or (rule is not None and rule.explains(failure.result))
 
 
 def _combine(outcomes: Sequence[StageResult]) -> CheckResult:

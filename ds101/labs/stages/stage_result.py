@@ -89,6 +89,7 @@ class StageResult:
         evidence: What the trials of a simulation exercised, once all of them have passed.
         warning: A mistake in the stage's own definition, which does not affect the verdict.
         missed_aim: The sentence for the report if most of the trials did not reach their situation.
+        ruled_out: The first run that broke the property only by using a technique that the lab rules out.
     """
 
     held: int = 0
@@ -100,6 +101,7 @@ class StageResult:
     evidence: Evidence | None = None
     warning: str = ""
     missed_aim: str = ""
+    ruled_out: Failure | None = None
 
     def record(self, result: CheckResult) -> None:
         """Record a run that did not break the property."""

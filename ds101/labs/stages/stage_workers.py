@@ -30,7 +30,7 @@ from ds101.trials import Evidence
 MAX_WORKERS = 3  # A task has only a few long stages.
 MEMORY_PER_WORKER = 512 << 20
 STAGE_TIMEOUT = 3_600.0  # In seconds. Stages limit their own trials and handlers, so this is only a last resort.
-PLAIN_FIELDS = [field.name for field in fields(StageResult) if field.name not in ("failure", "evidence")]
+PLAIN_FIELDS = [field.name for field in fields(StageResult) if field.name not in ("failure", "ruled_out", "evidence")]
 
 
 class PassedStage(NamedTuple):
@@ -122,9 +122,9 @@ def run_stage(lab: str, parts: Parts, titles: list[str], effort: Effort, key: st
     with accepting_any_design(), redirect_progress(lambda _: None):
         for prop in asked:
             for _ in runner.search(prop):
-                if any(outcome.failure for outcome in outcomes.values()):
+                if any(outcome.failure or outcome.ruled_out for outcome in outcomes.values()):
                     return None
-    if any(outcome.failure or outcome.undecided for outcome in outcomes.values()):
+    if any(outcome.failure or outcome.ruled_out or outcome.undecided for outcome in outcomes.values()):
         return None
     return runner.runs, [_row(title, outcome) for title, outcome in outcomes.items()]
 

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
-from functools import partial
 from random import Random
 
-from ds101.checks.result import CheckResult, checking_one_of_many
+from ds101.checks.result import CheckResult, checking_one_of_many, holds
 from ds101.draw.text_format import counted
 from ds101.errors import MessageStorm, Mistake, NodeError
 from ds101.gc_pause import gc_paused
 from ds101.labs.borrowed_code import BUILT_IN_LABS
-from ds101.labs.specification import Effort, Parts, Property
+from ds101.labs.ruled_out import attributed, ruled_out_in
+from ds101.labs.specification import Effort, Parts, Property, find_lab
 from ds101.labs.stages.aim import Reach
 from ds101.labs.stages.attribution import HarnessError, run_reliably
 from ds101.labs.stages.base import Outcome, StageRunner, Trials, TrialStage
@@ -44,8 +44,12 @@ def check_run(prop: Property, run: Run) -> CheckResult:
         return explain_crash(run.error)
     if violation := wrong_reply(run.history):
         return breaking(ALLOWED_REPLIES, violation)
+    run = with_given_types(run)
     with checking_one_of_many():  # A property says itself whether a trial exercised it.
-        result: CheckResult = prop.check(with_given_types(run))
+        result: CheckResult = prop.check(run)
+    if result.rule is not None:
+        with suppress(Mistake):  # A property can be checked without a lab's package.
+            result = attributed(result, run, find_lab(prop.lab).ruled_out)
     return replace(result, hint="")
 
 
@@ -81,7 +85,14 @@ def retry_trial(prop: Property, stage: TrialStage, nodes: Nodes, trial: Trial) -
 def checked_up_to_violation(prop: Property, run: Run) -> tuple[CheckResult, Trace]:
     """Return a property's result for a run, with the trace up to the first violation of a safety property."""
     if run.trace.timed and not prop.is_liveness:
-        run = truncate_at_violation(run, partial(check_run, prop))
+        technique = ruled_out_in(check_run(prop, run))
+
+        def check(prefix: Run) -> CheckResult:
+            # A ruled-out technique must not hide a later bug, and its symptom can precede the step that reveals it.
+            result = check_run(prop, prefix)
+            return result if ruled_out_in(result) == technique else holds()
+
+        run = truncate_at_violation(run, check)
     return check_run(prop, run), run.trace
 
 
@@ -205,10 +216,13 @@ class TrialRunner(StageRunner):
             if result.verdict is Verdict.BROKEN and run.error is None:
                 with discard_output():
                     result = self.stage.confirmed(prop, self._nodes(), trial, result)
-            if result.verdict is Verdict.BROKEN:
+            outcome = self.outcomes[title]
+            if ruled_out_in(result):  # The search continues, because the solution may have a bug as well.
+                outcome.ruled_out = outcome.ruled_out or self.stage.failure(trial, result, run)
+            elif result.verdict is Verdict.BROKEN:
                 self._record_failure(title, trial, result, run)
             else:
-                self.outcomes[title].record(result)
+                outcome.record(result)
 
     def _record_failure(self, title: str, trial: Trial, result: CheckResult, run: Run | None = None) -> None:
         self.outcomes[title].failure = self.stage.failure(trial, result, run)

@@ -16,13 +16,17 @@ from ds101.labs.lab07.given import FILES, Pair, Task, group
 from ds101.labs.lab07.harness.file_server import FileServer, Memory
 from ds101.labs.lab07.harness.partitioner import MAX_FILLED_PARTS, RANDOM_KEYS
 from ds101.labs.lab07.stages import WORKER_DETERMINISM, WORKER_STAGES
+from ds101.labs.ruled_out import RuledOut
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 
 CONTEXT = 0.01  # A report also shows the events in this many seconds before the evidence.
-COMBINER_RULE = "A map task must write every pair that map returns, which rules out a combiner."
 
+NO_COMBINER = RuledOut(
+    "This lab rules out a combiner: a map task writes every pair that `map` returns.",
+    "Write the pairs unchanged, and call `reduce` only in a reduce task. It need not be associative.",
+)
 OWN_TEMPORARY_FILE = Requirement(
     "No two workers write to the same temporary file.",
     "Which other workers might execute this task at the same time, and what makes your file's name differ from theirs?",
@@ -165,8 +169,8 @@ def _output_error(task: Task, job: FileServer, files: Memory) -> tuple[Requireme
         return None
     if task.kind != "map":
         return REDUCE_OUTPUT, error
-    is_combined = actual.keys() == expected.keys() and all(len(values) == 1 for values in actual.values())
-    return MAP_OUTPUT, f"{error} {COMBINER_RULE}" if is_combined else error
+    combined = {key: [job.JOB.reduce(key, values)] for key, values in expected.items()}
+    return MAP_OUTPUT if difference(actual, combined) else NO_COMBINER, error
 
 
 def _partition_error(

@@ -6,7 +6,7 @@ from typing import Any
 
 from ds101.checks.linearizability import linearizable
 from ds101.checks.registers import Read, Register, Write
-from ds101.checks.result import CheckResult, inconclusive
+from ds101.checks.result import CheckResult, first_broken, inconclusive
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
 from ds101.labs.lab13.analysis.rules import LINEARIZABLE
 from ds101.labs.lab13.given import Request, is_reply
@@ -24,13 +24,21 @@ def _as_register(request: Request, reply: Any) -> tuple[Any, Any]:
 
 def check_linearizable(run: Run) -> CheckResult:
     """Check that the replies agree with the committed log, and that the clients' history is linearizable."""
-    result = run.analysis(Monitor).result(Rule.REPLY)
+    monitor = run.analysis(Monitor)
+    result = monitor.result(Rule.REPLY)
     if result.verdict is Verdict.BROKEN:
         return result
+    # A read that bypasses the log may return a stale value, which is a bug and not merely a ruled-out technique.
+    history = _check_history(run, result)
+    return first_broken(history, monitor.result(Rule.TECHNIQUE), history)
+
+
+def _check_history(run: Run, replies: CheckResult) -> CheckResult:
+    """Search for a linearization of the history. If it is incomplete, return the result for the replies instead."""
     operations = list(requests_in(run.history, Request, is_reply))
     if not any(op.outcome == "ok" and op.request.value is None and op.reply.value is not None for op in operations):
         return inconclusive("No read returned a value.")
     if peers_in(run.settings):  # Test peers add writes that are not in the history.
-        return result
+        return replies
     searched: CheckResult = linearizable(operations, Register(meaning=_as_register))
     return LINEARIZABLE.applied_to(searched)

@@ -7,10 +7,9 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ds101.checks.result import Requirement
-from ds101.labs.lab13.analysis.rules import CORRECT_RESULT, REPLIES_AFTER_COMMIT
+from ds101.labs.lab13.analysis.rules import CORRECT_RESULT, READS_THROUGH_LOG, REPLIES_AFTER_COMMIT
 
 Body = Mapping[str, Any]
-READ_RULE = "Reads must go through the log: this lab rules out read index and lease reads."
 
 
 class Position(NamedTuple):
@@ -69,8 +68,8 @@ class CommittedLog:
         action = f"read {key!r}" if request["value"] is None else f"write {request['value']!r} to {key!r}"
         reply = f"replied {value!r} to request {number} of {client} ({action})"
         if (client, number) not in self._versions:
-            rule = f" {READ_RULE}" if request["value"] is None else ""
-            return REPLIES_AFTER_COMMIT, f"{reply} before that request was committed.{rule}"
+            rule = READS_THROUGH_LOG if request["value"] is None else REPLIES_AFTER_COMMIT
+            return rule, f"{reply} before that request was committed."
         correct = self._values[key][self._versions[client, number] :]
         # Executing a read again is harmless, so its reply may also be a newer value.
         if value in (correct if request["value"] is None else correct[:1]):

@@ -6,7 +6,6 @@ from itertools import pairwise
 
 from ds101.checks.result import CheckResult, broken, first_broken, holds, inconclusive
 from ds101.labs.lab13.analysis import rules
-from ds101.labs.lab13.analysis.committed_log import READ_RULE
 from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Sent
 from ds101.labs.lab13.given import Reply
 from ds101.labs.lab13.harness.nodes import Timing
@@ -72,9 +71,8 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
         logged = [request for _, request in monitor.log.entries.values()]
         missing = [event.body for event in leadership.requests if event.at <= begin and event.body not in logged]
         for body in missing:
-            rule = f" {READ_RULE}" if body["value"] is None else ""
-            problem = f"it had not replicated request {body['number']} of {body['client']}.{rule}"
-            problems.append((rules.REPLICATES_REQUESTS, problem))
+            problem = f"it had not replicated request {body['number']} of {body['client']}."
+            problems.append((rules.READS_THROUGH_LOG if body["value"] is None else rules.REPLICATES_REQUESTS, problem))
         if last in leadership.own_entries and committed < last:
             problem = f"a majority stored entry {last}, but the announced commit index was {committed}."
             problems.append((rules.ANNOUNCES_COMMIT, problem))
@@ -82,7 +80,7 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
         return holds() if has_majority and last in leadership.own_entries else inconclusive("No entry was committed.")
     if end - progress_at < REPLICATION_INTERVALS * heartbeat:
         return inconclusive("The leader was still making progress when the run ended.")
-    requirement, problem = problems[0]
+    requirement, problem = min(problems, key=lambda pair: pair[0] is rules.READS_THROUGH_LOG)  # A bug comes first.
     return broken(
         f"{leadership.node} was the leader of term {leadership.term}. After {(end - progress_at) / heartbeat:.0f} "
         f"heartbeat intervals without faults or progress, {problem}",

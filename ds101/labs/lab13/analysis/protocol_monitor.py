@@ -18,6 +18,7 @@ from ds101.labs.lab12.analysis.own_messages import highest_number, own_types
 from ds101.labs.lab13.analysis import rules
 from ds101.labs.lab13.analysis.committed_log import Body, CommittedLog, Position
 from ds101.labs.lab13.harness.nodes import Timing, peers_in
+from ds101.labs.ruled_out import RuledOut
 from ds101.labs.stages.violations import Violations
 from ds101.trace import Event
 from ds101.trials import Run
@@ -38,6 +39,7 @@ class Rule(Enum):
     LOG = auto()  # Log matching, leader completeness, and the durability of acknowledged entries.
     ACCEPT = auto()  # A follower accepts what the current leader sends.
     REPLY = auto()  # A Reply agrees with the committed log.
+    TECHNIQUE = auto()  # A read goes through the log, and a request comes straight from its client.
     HEARTBEAT = auto()  # An AppendEntries resets the election timer.
 
 
@@ -290,6 +292,8 @@ class Monitor:
                 event,
                 f"sent {event.type} in term {body['term']} after seeing {node.term}.",
             )
+        if event.type in self._own_types and event.cause != node.last_message:
+            node.candidate_at = -inf  # A timer that runs freely can start a pre-vote at any time during an election.
         is_response = delivery and event.cause == delivery.event.id and event.dst == delivery.event.src
         if delivery and is_response and event.type == REPLY_TYPES[delivery.event.type]:
             node.delivery = None
@@ -303,7 +307,9 @@ class Monitor:
             self._lead(node, event)
         elif event.type == "Reply" and (error := self.log.reply_error(self._requests.get(event.dst), body["value"])):
             rule, text = error
-            self._report(Rule.REPLY, rule, event, text)
+            if event.dst in self._nodes:  # That node forwards several requests, so the monitor confuses their replies.
+                rule, text = rules.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
+            self._report(Rule.TECHNIQUE if isinstance(rule, RuledOut) else Rule.REPLY, rule, event, text)
         if event.type in WITH_TERM:
             node.sent_term = max(node.sent_term, body["term"])
             self._adopt(node, event)

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ds101.checks.result import Requirement
 from ds101.labs.lab13.harness.nodes import NO_COMPACTION
+from ds101.labs.ruled_out import RuledOut
 from ds101.trials.trial import Settings
 
 # Terms and elections
@@ -133,10 +134,18 @@ REDIRECTS = Requirement(
     "What does a follower or a candidate send when it receives a Request? Does a leader step down as soon as any "
     "message has a higher term?",
 )
+NO_FORWARDING = RuledOut(
+    "This lab rules out forwarding and queuing requests: a node that is not the leader replies NotLeader.",
+    "Reply NotLeader in the handler that receives the request. The client then tries another node.",
+)
 REPLIES_AFTER_COMMIT = Requirement(
     "A node sends a Reply only after that request has been committed, even for a read.",
     "Which event triggers the Reply? If another leader overwrites the entry, can its client receive the result of a "
     "different request?",
+)
+READS_THROUGH_LOG = RuledOut(
+    "This lab rules out read index and lease reads: every read goes through the log.",
+    "Treat a read like a write: append it to the log, and send its Reply when you apply that entry.",
 )
 CORRECT_RESULT = Requirement(
     "A Reply has the result of applying each committed request once, in log order.",
