@@ -30,6 +30,8 @@ class LockModel(NodeModel):
         self.granted_at = self.reserved_until = self.free_from = 0.0
         self.recovered_at = self.resumed_at = self.retried_at = 0.0
         self.release: Event | None = None  # The release that has certainly ended the latest turn.
+        self.is_release_overdue = False  # Whether the time in which the service had to act on that release is over.
+        self.uses_timers = False
         self.pending_renewal: Event | None = None
         self.arrivals: dict[tuple[str, float], Seconds] = {}  # The first arrival of each request.
         self.newest: dict[str, float] = {}  # Each node's highest asked_at.
@@ -46,8 +48,10 @@ class LockModel(NodeModel):
                 self._release(event)
             case "send", "Granted":
                 self._grant(event)
-            case "crash", _ if self.release and event.cause == self.release.id:
-                self.release = None  # The service may not have stored it yet.
+            case "set", _:
+                self.uses_timers = True
+            case "crash", _ if self._may_forget_release(event):
+                self.release = None
             case "start" | "restart", _:
                 self.recovered_at, self.pending_renewal = event.at + self.lease, None
                 self.must_wait, self.oldest_allowed = {}, {}
@@ -77,9 +81,24 @@ class LockModel(NodeModel):
         """Return whether every correct service regards this node as the holder."""
         return node == self.holder and self.recovered_at <= at < self.reserved_until - ROUNDING
 
+    def _deadline_for(self, message: Event) -> Seconds:
+        """Return the time until which the service may put off its response to a message, for example until a tick."""
+        return max(message.at, self.resumed_at) + self.margin
+
+    def _may_forget_release(self, crash: Event) -> bool:
+        """Return whether the service may not have stored the release yet, in its handler or in that of a timer."""
+        if self.release is None:
+            return False
+        return crash.cause == self.release.id or (self.uses_timers and not self.is_release_overdue)
+
     def _release(self, event: Event) -> None:
+        request = self.must_wait.get(event.src)
+        if request and not self.release and event.at <= self._deadline_for(request):
+            # The service may have taken the request for a renewal, which the release cancels before it is granted.
+            del self.must_wait[event.src]
         if self._holds_lease(event.src, event.at):
             self.release = event
+            self.is_release_overdue = False
         if event.at >= self.recovered_at:
             self.free_from = min(self.free_from, event.at)
         self.reserved_until, self.pending_renewal = min(self.reserved_until, event.at), None
@@ -175,7 +194,9 @@ class LockModel(NodeModel):
         return max(self.free_from, self.recovered_at, self.resumed_at, first.at) if first else inf
 
     def check_deadlines(self, now: Seconds) -> None:
-        if (renewal := self.pending_renewal) and now > max(renewal.at, self.resumed_at) + self.margin:
+        if self.release and now > self._deadline_for(self.release):
+            self.is_release_overdue = True
+        if (renewal := self.pending_renewal) and now > self._deadline_for(renewal):
             headline = f"{renewal.src} held the lock, but its renewal at {renewal.at:.3f} s was not granted in time."
             self.report(LIVENESS, requirements.RENEWAL_GRANTED, headline, renewal.at, now)
         # A service may rely on retries to notice that the lock is free, so it is late only once a retry has arrived.
