@@ -21,9 +21,8 @@ def _has_taken_over(run: Run) -> bool:
     return first is not None and any(leadership.began <= first.began < leadership.ended for leadership in leaderships)
 
 
-def _has_replicated_in_two_terms(run: Run) -> bool:
-    """Return whether n1 received requests as the leader of at least two terms."""
-    return sum(bool(leadership.requests) for leadership in run.analysis(Monitor).leaderships.values()) >= 2
+def _has_led_twice(run: Run) -> bool:
+    return len(run.analysis(Monitor).leaderships) >= 2
 
 
 def _has_led_after_overwrite(run: Run) -> bool:
@@ -39,5 +38,5 @@ def _has_led_after_overwrite(run: Run) -> bool:
 
 VOTE_WITHOUT_LEADER = Aim("the node granted a vote when it knew of no leader", _has_voted)
 TAKEOVER = Aim("the follower became the leader before the final requests", _has_taken_over)
-SECOND_TERM = Aim("the node received requests as the leader of two terms", _has_replicated_in_two_terms)
+SECOND_TERM = Aim("the node became the leader for a second time", _has_led_twice)
 REELECTION = Aim("the leader lost acknowledged entries and was elected again", _has_led_after_overwrite)

@@ -10,7 +10,7 @@ from ds101.history import Call
 from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Request
 from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer
 from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, Timing
-from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable
+from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable, await_leader
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.stages.student_nodes import Measure
 from ds101.trials import System, Trial, Turn
@@ -86,16 +86,16 @@ def leader(random: Random, checks_deadline: bool = True) -> System:
     def term(turn: Turn) -> list[Call]:
         """Let some followers receive new entries. The largest minority is the hardest case for the commit rule."""
         minority = len(names) // 2 - 1  # This does not count the leader.
-        first, *rest = reach(random.choice((minority, minority, random.randint(0, len(peers)))))
-        return [replace(first, after=high / 2), *rest, *write(turn), *depose(turn)]
+        links = reach(random.choice((minority, minority, random.randint(0, len(peers)))))
+        return [*links, await_leader(random.choice(peers), high), *write(turn), *depose(turn)]
 
     final = reach(random.randint(len(names) // 2, len(peers)))
     if random.random() < FINAL_REQUEST_CHANCE:
-        final.append(Call(STUDENT, Request(AUDITOR, 1, "x"), after=2 * high))
+        final += [await_leader(peers[0], high), Call(STUDENT, Request(AUDITOR, 1, "x"), after=heartbeat)]
     final.append(Call(peers[0], SetReachable(True), after=1.6 * REPLICATION_INTERVALS * heartbeat))
     audit = {}
     if checks_deadline and random.random() < LEADER_AUDIT_CHANCE:
-        audit[AUDITOR] = [replace(call, timeout=heartbeat) for call in final]
+        audit[AUDITOR] = [replace(call, timeout=call.timeout or heartbeat) for call in final]
     return System(
         nodes=names,
         unit=high,
