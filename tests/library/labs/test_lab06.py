@@ -39,9 +39,12 @@ def result_of(prop: Property, *events: tuple[Any, ...]) -> CheckResult:
     builder = TraceBuilder((LOCK, "n1", "n2", STORE), delay=0.001)
     builder.event("start", LOCK, 0.0)
     builder.event("start", "n1", 0.0)
+    timer = None
     for at, node, *message in events:
         if message:
             builder.message(node, *message, at)
+        elif node in ("set", "fire"):
+            timer = builder.event(node, LOCK, at, cause=timer)
         else:
             builder.event(node, LOCK, at)
     classes = dict.fromkeys(builder.nodes, Server)  # The lease is 0.5 s, and a holder may rely on 0.4545 s of it.
@@ -64,12 +67,13 @@ def grant(at: float, node: str, token: int, asked_at: float) -> tuple[Any, ...]:
 
 
 N1 = turn(0.6, "n1", 1)
-TICKING = (0.0, "set")
-LATE_RENEWAL = request(
-    1.105, "n1", 1.1
-)  # The lease has expired if it is counted from the request, but not from the grant.
+TICKING = (0.0, "set"), (0.1, "fire")
+LEASE_TIMER = (0.0, "set"), (0.5, "fire")
+# By now, the lease has expired if it is counted from the request, but not if it is counted from the grant.
+LATE_RENEWAL = request(1.105, "n1", 1.1)
 OTHER_TURN = request(1.5, "n2", 1.5), grant(1.55, "n2", 2, 1.5)
 RESTART = (0.7, "crash"), (0.8, "restart")
+LATE_RESTART = (0.8, "crash"), (0.85, "restart")
 RELEASE = (0.65, "n1", LOCK, Release(1))
 REORDERED = request(0.1, "n1", 0.0), request(0.3, "n1", 0.2), request(0.4, "n1", 0.1)
 WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
@@ -87,8 +91,9 @@ WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
         (monotonic_tokens, [*N1, *RESTART, *turn(0.9, "n1", 1)], ""),
         (monotonic_tokens, [*N1, *RESTART, *turn(0.9, "n1", 2)], ""),
         (monotonic_tokens, [*N1, RELEASE, *RESTART, *turn(0.9, "n1", 1)], "n1 released the lock"),
-        (monotonic_tokens, [TICKING, *N1, RELEASE, *RESTART, *turn(0.9, "n1", 1)], ""),
-        (monotonic_tokens, [TICKING, *N1, RELEASE, (0.8, "crash"), (0.85, "restart"), *turn(0.9, "n1", 1)], "released"),
+        (monotonic_tokens, [*TICKING, *N1, RELEASE, *RESTART, *turn(0.9, "n1", 1)], ""),
+        (monotonic_tokens, [*LEASE_TIMER, *N1, RELEASE, *RESTART, *turn(0.9, "n1", 1)], "n1 released the lock"),
+        (monotonic_tokens, [*TICKING, *N1, RELEASE, *LATE_RESTART, *turn(0.9, "n1", 1)], "n1 released the lock"),
         (lock_liveness, [*N1, LATE_RENEWAL, (1.108, "n1", LOCK, Release(1)), *OTHER_TURN], ""),
         (lock_liveness, [*N1, LATE_RENEWAL, (1.3, "n1", LOCK, Release(1)), *OTHER_TURN], "n1 was waiting for it"),
         (fairness, [request(0.58, "n2", 0.5), *N1], "n1 at 0.601 s, but n1 got it first."),

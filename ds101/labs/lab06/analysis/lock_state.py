@@ -31,7 +31,6 @@ class LockModel(NodeModel):
         self.recovered_at = self.resumed_at = self.retried_at = 0.0
         self.release: Event | None = None  # The release that has certainly ended the latest turn.
         self.is_release_overdue = False  # Whether the time in which the service had to act on that release is over.
-        self.uses_timers = False
         self.pending_renewal: Event | None = None
         self.arrivals: dict[tuple[str, float], Seconds] = {}  # The first arrival of each request.
         self.newest: dict[str, float] = {}  # Each node's highest asked_at.
@@ -48,8 +47,6 @@ class LockModel(NodeModel):
                 self._release(event)
             case "send", "Granted":
                 self._grant(event)
-            case "set", _:
-                self.uses_timers = True
             case "crash", _ if self._may_forget_release(event):
                 self.release = None
             case "start" | "restart", _:
@@ -89,7 +86,17 @@ class LockModel(NodeModel):
         """Return whether the service may not have stored the release yet, in its handler or in that of a timer."""
         if self.release is None:
             return False
-        return crash.cause == self.release.id or (self.uses_timers and not self.is_release_overdue)
+        if crash.cause == self.release.id:
+            return True
+        return not self.is_release_overdue and self._may_defer(self.release)
+
+    def _may_defer(self, message: Event) -> bool:
+        """Return whether the service set a timer for a message, or has one that is short enough to act on it."""
+        timers = {event.id: event for event in self._events if event.kind == "set"}
+        if any(timer.cause == message.id for timer in timers.values()):
+            return True
+        fired = (event for event in self._events if event.kind == "fire" and event.cause in timers)
+        return any(event.at - timers[event.cause or ""].at <= self.margin for event in fired)
 
     def _release(self, event: Event) -> None:
         request = self.must_wait.get(event.src)
