@@ -12,7 +12,7 @@ differ, but they never jump, and none runs more than DRIFT times as fast as anot
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
 - harness/     the peers of a lock service or a holder that is tested alone
-- analysis/    reference models of the lock and of a holder
+- analysis/    reference models of the lock and of a holder, and the situations that stages aim at
 """
 
 from typing import TYPE_CHECKING

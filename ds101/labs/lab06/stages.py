@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ds101.history import Call
+from ds101.labs.lab06.analysis.situations import LATE_REFUSAL
 from ds101.labs.lab06.given import LOCK, STORE, Read, Write
 from ds101.labs.lab06.harness.nodes import Contender, ErraticService, ErraticStore
 from ds101.labs.lab06.scenarios import systems
@@ -76,6 +77,7 @@ LATE_REFUSALS = SimulationStage(
     TrialGenerator(systems.late_refusals, 6),
     display_name="simulation, late refusals",
     shrinking=SHRINKING,
+    aim=LATE_REFUSAL,
 )
 SYSTEM_STAGES = (
     SimulationStage(

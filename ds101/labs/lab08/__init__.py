@@ -12,7 +12,7 @@ once migration has had time to complete. A client may give up in the middle of a
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
 - harness/     a controller that assigns shards on command
-- analysis/    reference models, the final audit of a run, and trace filters
+- analysis/    reference models, the final audit of a run, the situations that stages aim at, and trace filters
 """
 
 from typing import TYPE_CHECKING

@@ -11,7 +11,7 @@ or both directions. There are no Byzantine faults.
 - pictures.py  the figures and experiments of the notebook
 - properties/  the graded checks
 - scenarios/   the systems from which trials are generated
-- analysis/    the requests and replies of a run, and the conditions that several tasks share
+- analysis/    the requests and replies of a run, the tasks' shared conditions, and the situations that stages aim at
 - harness/     the view service and the gateway
 """
 
