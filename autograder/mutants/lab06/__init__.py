@@ -35,6 +35,9 @@ UNTIL = "granted.asked_at + self.LEASE / self.DRIFT"
 ADOPT = "self.token, self.until = granted.token, until"
 IF_VALID = "if self.now() < self.until:"
 RELAY = "        self.send(answer.client, answer)\n"
+# Lines of the alternative solutions
+ACCEPT = "            self.token, self.text = write.token, write.text\n"
+SAVE_WRITE = '            self.storage["last"] = write\n'
 
 MUTANTS = [
     # The store
@@ -65,6 +68,18 @@ MUTANTS = [
         "unchanged text skipped: the store ignores the token of a write that repeats the current text",
         {STORE_TOKEN: f'        if request.text != self.storage.get("text"):\n    {STORE_TOKEN}'},
         FENCING,
+    ),
+    mutant(
+        "record updated in two writes: a crash between them leaves the new text with the old token",
+        {ACCEPT: f'            self.storage["latest"] = (self.token, write.text)\n{ACCEPT}'},
+        FENCING,
+        design="alternative_1",
+    ),
+    mutant(
+        "repeated write not saved: the store keeps its last write if the new one has the same text",
+        {SAVE_WRITE: f"            if write.text != self.last().text:\n    {SAVE_WRITE}"},
+        FENCING,
+        design="alternative_2",
     ),
     # The lock service
     mutant(
@@ -177,5 +192,11 @@ MUTANTS = [
         "late refusal ends lease: the reply to a write from an earlier turn makes the holder drop its current lease",
         {RELAY: f"{RELAY}        if isinstance(answer, Refused):\n            self.until = 0.0\n"},
         RESPONSIVENESS,
+    ),
+    holder_mutant(
+        "late refusal clears token: a holder whose lease ends with a timer also ends it at any refusal",
+        {RELAY: f"{RELAY}        if isinstance(answer, Refused):\n            self.tokens = []\n"},
+        RESPONSIVENESS,
+        design="alternative_2",
     ),
 ]

@@ -27,6 +27,7 @@ IS_LAST_MAP = 'if not self.left and done.task.kind == "map":'
 SET_TIMER = "            self.set_timer(Overdue(worker), after=self.TASK_TIMEOUT)\n"
 ADD_CLIENT = "        self.clients.append(client)\n"
 NOTIFY = "        if not self.left:\n            for client in self.clients:"
+NEXT_ROUND = "        self.set_timer(timer, after=self.TASK_TIMEOUT)\n"  # This line is in alternative 2.
 
 MUTANTS = [
     # The partitioning function
@@ -46,6 +47,12 @@ MUTANTS = [
         "volatile attempt counter: names are reused after a crash",
         {LOAD_ATTEMPT: 'getattr(self, "attempt", 0)', STORE_ATTEMPT: "        self.attempt = attempt\n"},
         COMPLETION,
+    ),
+    mutant(
+        "incarnation not stored: a worker that queues its tasks reuses names after a crash",
+        {'        self.storage["starts"] = self.incarnation\n': ""},
+        COMPLETION,
+        design="alternative_1",
     ),
     # Executing tasks
     mutant(
@@ -146,6 +153,21 @@ MUTANTS = [
             "        if self.timeouts.count(overdue.name) < 30:\n            self.hand_out(overdue.name)\n",
         },
         STRAGGLERS,
+    ),
+    mutant(
+        "long fixed period: a coordinator with one periodic timer always sets it to five seconds",
+        {"after=self.TASK_TIMEOUT": "after=5"},
+        STRAGGLERS,
+        design="alternative_2",
+    ),
+    mutant(
+        "limited rounds: a coordinator with one periodic timer stops it after 30 periods",
+        {
+            START_MAPS: f"{START_MAPS}        self.rounds = 0\n",
+            NEXT_ROUND: f"        self.rounds += 1\n        if self.rounds < 30:\n    {NEXT_ROUND}",
+        },
+        STRAGGLERS,
+        design="alternative_2",
     ),
     mutant(
         "notifies one client: the others keep waiting",

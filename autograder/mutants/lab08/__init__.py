@@ -48,6 +48,9 @@ IS_DONE = "if request.number <= done:"
 IS_SAME_REQUEST = "if lock and lock[0] == decision.request:"
 APPLY = "mine = {one: value for one, value in (balances or {}).items() if self.shard_of(one) == number}"
 ALL_OR_NONE = "return balances if min(balances.values()) >= 0 else None"
+# Lines of alternative 1
+UNLOCK = '            record.pop("lock", None)'
+RESUME = "            if self.is_here(shard) and lock:\n"
 
 
 def after_waiting(retries: int, action: str) -> dict[str, str]:
@@ -185,6 +188,22 @@ MUTANTS = [
         {"if configuration.number < self.latest:": "if False:"},
         AVAILABILITY,
     ),
+    mutant(
+        "sent shard taken back: a server with one stored record resumes serving a shard after sending it 50 times",
+        {
+            "        self.number = 0\n": "        self.number, self.tries = 0, {}\n",
+            "in self.sent.items():\n": "in list(self.sent.items()):\n"
+            "            handover = shard, self.moves[shard]\n"
+            "            self.tries[handover] = self.tries.get(handover, 0) + 1\n"
+            "            if self.tries[handover] > 50:\n"
+            "                self.here[shard] = self.sent.pop(shard)[1]\n"
+            "                self.moves[shard] -= 1\n"
+            "                self.save()\n"
+            "                continue\n",
+        },
+        LINEARIZABILITY,
+        design="alternative_2",
+    ),
     # Bank
     mutant(
         "locks ignored: a request overwrites the lock of another one", {IS_FREE: "else:"}, CONSERVATION, SERIALIZABILITY
@@ -268,5 +287,29 @@ MUTANTS = [
         "finished requests matched exactly: a delayed Lock for an earlier request executes it again",
         {IS_DONE: "if request.number == done:"},
         SERIALIZABILITY,
+    ),
+    mutant(
+        "lock removed first: a server that may finish any transaction unlocks and applies it in two writes",
+        {UNLOCK: f'            self.storage[str(shard)] = self.record(shard) | {{"lock": None}}\n{UNLOCK}'},
+        SERIALIZABILITY,
+        design="alternative_1",
+    ),
+    mutant(
+        "lock holder gives up: a server that may finish any transaction drops its lock after 30 retries",
+        {
+            "        super().start()\n": "        self.waited = {}\n        super().start()\n",
+            RESUME: "            self.waited[shard] = self.waited.get(shard, 0) + 1 if lock else 0\n"
+            "            if self.waited[shard] > 30:\n"
+            '                self.storage[str(shard)] = self.record(shard) | {"lock": None}\n'
+            f"{RESUME.replace('if', 'elif')}",
+        },
+        SERIALIZABILITY,
+        design="alternative_1",
+    ),
+    mutant(
+        "first write ends transaction: the coordinator replies before the other shards have applied the decision",
+        {"        if not missing:\n": "        if not missing or self.written:\n"},
+        SERIALIZABILITY,
+        design="alternative_2",
     ),
 ]

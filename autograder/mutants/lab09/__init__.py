@@ -26,6 +26,7 @@ FIRST_TRANSFER = "if self.synced_view != transfer.view:"
 INSTALLED = "self.send(primary, Installed(transfer.view))"
 ANSWER_AT_ONCE = "if self.view.primary == self.id and {}:\n            self.send(sender, {})\n        el" + ENQUEUE
 ON_VIEW_CHANGE = "    @on(Installed)\n"
+RESET_VERSION = "        self.version = self.confirmed = 0"  # This line is in alternative 1.
 
 
 def on_view_change(*lines: str) -> dict[str, str]:
@@ -158,5 +159,26 @@ MUTANTS = [
         "merged data: the backup keeps its own outdated values",
         {"self.data = dict(data)": "self.data = {**data, **self.data}"},
         ACROSS_VIEWS,
+    ),
+    mutant(
+        "merged values: a backup that receives the whole state every time keeps its own outdated values",
+        {
+            RESET_VERSION: f"        self.outdated = dict(self.values)\n{RESET_VERSION}",
+            "dict(values)": "{**values, **self.outdated}",
+        },
+        ACROSS_VIEWS,
+        design="alternative_1",
+    ),
+    mutant(
+        "old version confirmed: an acknowledgment from an earlier view releases the held replies",
+        {"if ack.view == self.view.number:": "if self.view.primary == self.id:"},
+        ACROSS_VIEWS,
+        design="alternative_1",
+    ),
+    mutant(
+        "old batch: a backup that pulls the log appends entries from an earlier view",
+        {"batch.view == self.view.number and": "self.view.backup == self.id and"},
+        ACROSS_VIEWS,
+        design="alternative_2",
     ),
 ]
