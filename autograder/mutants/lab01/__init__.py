@@ -312,6 +312,25 @@ MUTANTS = [
         },
         "silence is bounded",
     ),
+    # The bugs that are hardest to find, in other designs
+    mutant(
+        "limits each piece: it rejects valid frames that arrive together and exceed LIMIT",
+        {"if self.missing > LIMIT:": "if self.missing > LIMIT or len(data) > LIMIT + HEADER:"},
+        "joined frames",
+        design="alternative_2",
+    ),
+    mutant(
+        "no timeout for draining: a coroutine waits forever for a client that does not read",
+        {"await asyncio.wait_for(writer.drain(), timeout)": "await writer.drain()"},
+        "silence is bounded",
+        design="alternative_2",
+    ),
+    mutant(
+        "checks the deadline after selecting: the last wait can last beyond the deadline",
+        {"selector.select(max(0.0, end - time.monotonic()))": "selector.select(timeout)"},
+        "a deadline is a deadline",
+        design="alternative_1",
+    ),
 ]
 
 CORRECT = [

@@ -351,6 +351,35 @@ MUTANTS = [
         {VOLATILE_CANCEL: VOLATILE_CANCEL + '            self.storage["answers"] = self.answers\n'},
         VOLATILE_STATE,
     ),
+    # The bugs that are hardest to find, in other designs
+    mutant(
+        "latest refusal believed: a client that plans its retries in advance goes back to an earlier incarnation",
+        {"max(self.newest, refused.incarnation)": "refused.incarnation"},
+        VOLATILE_TIMELY,
+        design="alternative_2",
+    ),
+    mutant(
+        "last tries readdressed: a client with a single timer sends its Cancel to the latest incarnation",
+        {
+            "Cancel(self.id, operation.number, operation.incarnation)": (
+                "Cancel(self.id, operation.number, self.incarnation)"
+            )
+        },
+        VOLATILE_FAILURE,
+        design="alternative_1",
+    ),
+    mutant(
+        "incarnation stored with an answer: an incarnation that only refuses requests shares its number with the next",
+        {
+            '        self.storage["incarnation"] = self.incarnation\n': "",
+            "            self.latest[request.client] = latest\n": (
+                "            self.latest[request.client] = latest\n"
+                '            self.storage["incarnation"] = self.incarnation\n'
+            ),
+        },
+        FENCING,
+        design="alternative_1",
+    ),
 ]
 
 REPLY_LATER = """\

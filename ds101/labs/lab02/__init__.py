@@ -10,7 +10,7 @@ in the middle of a handler, and it restarts with its storage. Messages between a
 - stages.py    the nodes and trials of each stage
 - pictures.py  the figure of the notebook
 - properties/  the graded checks
-- scenarios/   the systems from which trials are generated
+- scenarios/   the systems from which trials are generated, and the situations that they aim at
 - harness/     a relay that stands in for a client, and adapters for the student's nodes
 - analysis/    reference models of the server and the client, and the invariants for model checking
 """

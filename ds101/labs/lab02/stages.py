@@ -9,7 +9,7 @@ from ds101.explorer import View
 from ds101.history import Call
 from ds101.labs.lab02.given import SERVER, Cancel, Charge, Read, Request
 from ds101.labs.lab02.harness.nodes import Relay, inspectable, with_reliable_passengers
-from ds101.labs.lab02.scenarios import systems
+from ds101.labs.lab02.scenarios import aims, systems
 from ds101.labs.specification import Parts
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -63,7 +63,10 @@ def _with_client(server: str, count: int) -> tuple[SimulationStage, SimulationSt
             "simulation", TrialGenerator(systems.passengers, count, crash_share=0.2), display_name="simulated faults"
         ),
         builder.simulation(
-            "long run", FullTrials(systems.long_service), display_name="simulation, hundreds of passengers"
+            "long run",
+            FullTrials(systems.long_service),
+            display_name="simulation, hundreds of passengers",
+            aim=aims.LONG_SERVICE,
         ),
         builder.processes(FullTrials(lambda random: systems.for_processes(small(random)))),
     )
