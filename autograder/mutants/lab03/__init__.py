@@ -181,4 +181,32 @@ MUTANTS = [
         CONVERGENCE,
     ),
     mutant("inverted conclusion: an answered probe causes a suspicion", {"if not answered:": "if answered:"}, PROBING),
+    # The bugs that are hardest to find, in other designs
+    mutant(
+        "hundred-round limit: a timeout that is counted in rounds stops growing at 100",
+        {"self.allowed[peer] *= self.GROWTH": "self.allowed[peer] = min(self.allowed[peer] * self.GROWTH, 100)"},
+        EVENTUAL,
+        design="alternative_2",
+    ),
+    mutant(
+        "one-hour limit when polling: a detector that compares timestamps once per round waits at most 3,600 seconds",
+        {"2 * (self.now() - self.heard[peer])": "min(2 * (self.now() - self.heard[peer]), 3600)"},
+        EVENTUAL,
+        design="alternative_1",
+    ),
+    mutant(
+        "fading count: a timeout that is counted in rounds slowly returns to its initial value",
+        {
+            "self.missed[peer] = 0\n": "self.missed[peer] = 0\n"
+            "        self.allowed[peer] -= (self.allowed[peer] - self.TIMEOUT / self.PERIOD) / 1000\n"
+        },
+        EVENTUAL,
+        design="alternative_2",
+    ),
+    mutant(
+        "recycled stamps: probes are numbered by a clock that starts over every half hour",
+        {"int(1000 * self.now())": "int(1000 * self.now()) % 1_800_000"},
+        PROBES,
+        design="alternative_2",
+    ),
 ]

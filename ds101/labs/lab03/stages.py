@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from ds101.labs.lab03.scenarios import systems
+from ds101.labs.lab03.scenarios import aims, systems
 from ds101.labs.specification import Parts
 from ds101.labs.stages import SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -21,22 +21,36 @@ def _builder(part: str) -> StageBuilder:
     return StageBuilder(part, configured(build), shrinking=ShrinkRules(min_nodes=2))
 
 
+def _long_run(builder: StageBuilder, rounds: int) -> SimulationStage:
+    trials = TrialGenerator(partial(systems.long_calm, rounds=rounds), 1)
+    return builder.simulation("long run", trials, aim=aims.CRASH_AFTER_FALSE_SUSPICION)
+
+
+def _long_silences(builder: StageBuilder, count: int, watched_rounds: int) -> SimulationStage:
+    trials = TrialGenerator(partial(systems.growing_silences, watched_rounds=watched_rounds), count)
+    return builder.simulation("long silences", trials, aim=aims.MANY_FALSE_SUSPICIONS)
+
+
 def _probing(builder: StageBuilder, passes: int, calm_rounds: int) -> tuple[SimulationStage, ...]:
     connectivity = partial(systems.partial_connectivity, passes=passes)
     return (
-        builder.simulation("partial connectivity", TrialGenerator(connectivity, 6)),
+        builder.simulation("partial connectivity", TrialGenerator(connectivity, 6), aim=aims.INDIRECT_PROBE),
         builder.simulation("12 nodes", TrialGenerator(systems.large_cluster, 1)),
-        builder.simulation("11 nodes with bad links", TrialGenerator(partial(connectivity, n=11), 1)),
-        builder.simulation("long outage", TrialGenerator(systems.long_trouble, 1)),
-        builder.simulation("long run", TrialGenerator(partial(systems.long_calm, rounds=calm_rounds), 1)),
+        builder.simulation(
+            "11 nodes with bad links", TrialGenerator(partial(connectivity, n=11), 1), aim=aims.INDIRECT_PROBE
+        ),
+        builder.simulation(
+            "long outage", TrialGenerator(systems.long_trouble, 1), aim=aims.CRASH_AFTER_FALSE_SUSPICION
+        ),
+        _long_run(builder, calm_rounds),
     )
 
 
 _fixed = _builder("FixedDetector")
 FIXED = (
     _fixed.simulation("simulation", TrialGenerator(systems.fixed_timeouts, 30)),
-    _fixed.simulation("long silences", TrialGenerator(systems.growing_silences, 1)),
-    _fixed.simulation("long run", TrialGenerator(partial(systems.long_calm, rounds=300), 1)),
+    _long_silences(_fixed, count=1, watched_rounds=30),
+    _long_run(_fixed, rounds=300),
     _fixed.simulation("large cluster", TrialGenerator(systems.many_heartbeats, 1)),
 )
 REAL_FIXED = _fixed.processes(FullTrials(lambda _: systems.on_processes(7)))
@@ -44,10 +58,12 @@ REAL_FIXED = _fixed.processes(FullTrials(lambda _: systems.on_processes(7)))
 _adaptive = _builder("AdaptiveDetector")
 ADAPTIVE = (
     _adaptive.simulation("simulation", TrialGenerator(systems.adaptive_timeouts, 32)),
-    _adaptive.simulation("long silences", TrialGenerator(systems.growing_silences, 3)),
-    _adaptive.simulation("long run", TrialGenerator(partial(systems.long_calm, rounds=1100), 1)),
+    _long_silences(_adaptive, count=2, watched_rounds=200),
+    _long_run(_adaptive, rounds=1100),
     _adaptive.simulation("large cluster", TrialGenerator(systems.many_heartbeats, 1)),
-    _adaptive.simulation("late restart", TrialGenerator(systems.late_restart, 1)),
+    _adaptive.simulation(
+        "late restart", TrialGenerator(systems.late_restart, 1), aim=aims.FALSE_SUSPICION_AFTER_RESTART
+    ),
 )
 REAL_ADAPTIVE = _adaptive.processes(FullTrials(lambda _: systems.on_processes(11)))
 

@@ -146,10 +146,12 @@ def late_restart(random: Random) -> System:
     return replace(system, faults=(), fixed_faults=[*cut, *restart, crash])
 
 
-def growing_silences(random: Random) -> System:
-    """Silences that grow to days. Both nodes are paused for most of each one, which takes no time to simulate.
+def growing_silences(random: Random, watched_rounds: int) -> System:
+    """Silences that grow to years. Both nodes are paused for most of a long one, which takes no time to simulate.
 
     Each silence that defeats a doubled timeout is followed by one that is slightly too short to justify a suspicion.
+    A detector that counts rounds does not notice the time for which it is paused, so the watcher keeps running for the
+    first `watched_rounds` of each silence of the first kind.
     """
     # With a shorter period, the required timeout could stay below an hour, which would hide a limit of that length.
     system = _system(random, 2, settle_rounds=12, period=max(PERIODS))
@@ -158,13 +160,16 @@ def growing_silences(random: Random) -> System:
     watcher, peer = random.sample(system.names, 2)
     at = 2.5 * unit
     fixed: list[FaultEvent] = []
-    for k in range(18):
+    for k in range(21):
         too_long = timeout * 2.1**k + 3 * unit
         too_short = timeout * 1.5 ** (k + 1) - 1.5 * unit
-        for length in (too_long, too_short):
+        # Once the shortest permitted timeout exceeds those rounds, watching cannot justify a suspicion.
+        is_worth_watching = timeout * 1.5 ** (k - 1) < watched_rounds * unit
+        for length, rounds in ((too_long, watched_rounds if is_worth_watching else 2), (too_short, 2)):
             fixed += begin_and_end(at, at + length, "pause", peer, number=len(fixed) + 1)
-            if length > 8 * unit:
-                fixed += begin_and_end(at + 2 * unit, at + length - 3 * unit, "pause", watcher, number=len(fixed) + 1)
+            if length > (rounds + 6) * unit:
+                pause_at = at + rounds * unit
+                fixed += begin_and_end(pause_at, at + length - 3 * unit, "pause", watcher, number=len(fixed) + 1)
             at = round(at + length + 2.5 * unit, 6)
     return replace(system, faults=(), fixed_faults=fixed)
 
