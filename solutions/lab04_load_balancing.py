@@ -183,7 +183,8 @@ from ds101.labs.lab04 import (
 # - Its `Result` arrives. Reply with a `Response` that has the same value, in that handler.
 # - Its `Expire` timer fires. Reply with `Failed` in that handler.
 #
-# Ignore a `Result` or an `Expire` for an attempt that is not outstanding.
+# Ignore a `Result` or an `Expire` for an attempt that is not outstanding. You may use timers of your own instead of
+# `Expire`, as long as each attempt times out after exactly `TIMEOUT` seconds and not at the next periodic tick.
 #
 # *Round-robin.* The healthy backends take turns. While the same *h* backends are healthy and all others are dead, any
 # *h* consecutive requests must go to *h* different backends.

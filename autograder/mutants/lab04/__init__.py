@@ -170,4 +170,66 @@ MUTANTS = [
         {SCORE: "(stable_hash(key) - self.peers.index(backend)) % len(self.peers)"},
         BALANCE,
     ),
+    # The bugs that are hardest to find, in other designs
+    mutant(
+        "distrusted backend: a Result is ignored if its backend has missed five health checks",
+        {"== (result.attempt, backend):": "== (result.attempt, backend) and self.missed[backend] < 5:"},
+        REPLY,
+        design="alternative_1",
+    ),
+    mutant(
+        "token only for a job: a request that is rejected at once earns nothing",
+        {
+            f"self.tokens += self.tokens < self.MAX_TOKENS\n        {ACCEPT}": (
+                f"{ACCEPT}\n        self.tokens += self.tokens < self.MAX_TOKENS and request.id in self.jobs"
+            )
+        },
+        BUDGET,
+        design="alternative_2",
+    ),
+    mutant(
+        "stale ring: it is rebuilt only when the number of usable backends changes",
+        {
+            "        index = bisect(": "        if len(self.ring) != 100 * len(usable):\n"
+            '            points = [(stable_hash(f"{peer}#{n}"), peer) for peer in usable for n in range(100)]\n'
+            "            self.ring = sorted(points)\n"
+            "        index = bisect(",
+            "next(backend for _, backend in self.ring[index:] + self.ring if backend in usable)": (
+                "next((backend for _, backend in self.ring[index:] + self.ring if backend in usable), usable[0])"
+            ),
+        },
+        DISRUPTION,
+        design="alternative_1",
+    ),
 ]
+
+SWEEPING_BALANCER = """\
+from ds101 import Timer
+
+
+class Sweep(Timer):
+    pass
+
+
+class Balancer(Frontend):
+"""
+ADD_DEADLINE = """\
+        self.deadlines.append((self.now() + self.TIMEOUT, request_id, attempt))
+        if len(self.deadlines) == 1:
+            self.set_timer(Sweep(), after=self.TIMEOUT)
+
+    @on(Sweep)
+    def sweep(self, timer):
+        while self.deadlines and self.deadlines[0][0] <= self.now() + 1e-9:
+            _, request_id, attempt = self.deadlines.pop(0)
+            self.expire(Expire(request_id, attempt))
+        if self.deadlines:
+            self.set_timer(timer, after=max(0, self.deadlines[0][0] - self.now()))
+"""
+SINGLE_TIMER = {
+    "class Balancer(Frontend):\n": SWEEPING_BALANCER,
+    "self.requests = {}": "self.deadlines = []\n        self.requests = {}",
+    "        self.set_timer(Expire(request_id, attempt), after=self.TIMEOUT)\n": ADD_DEADLINE,
+}
+
+CORRECT = [mutant("single timer: the attempts wait in a queue, and one timer fires at the next deadline", SINGLE_TIMER)]

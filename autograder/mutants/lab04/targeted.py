@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from autograder.mutants import listed, retargeted
-from autograder.mutants.lab04 import BACKOFF, DISRUPTION, TAIL
+from autograder.mutants.lab04 import BACKOFF, BUDGET, DISRUPTION, PAY, SINGLE_TIMER, TAIL
 
 ONE_REPLY = "exactly one reply"
 HEALTH = "health checking"
@@ -49,6 +49,12 @@ TARGETED = [
     mutant(
         "long backoff: it exceeds the limit", {"uniform(limit / 2, limit)": "uniform(2 * limit, 3 * limit)"}, BACKOFF
     ),
+    mutant(
+        "no expiry: an attempt has no timer",
+        {"self.set_timer(Expire(request_id, attempt), after=self.TIMEOUT)": "pass"},
+        ONE_REPLY,
+    ),
+    mutant("no budget with one timer: retries are free", SINGLE_TIMER | {PAY: ""}, BUDGET),
     again("empty value", TAIL, DISRUPTION),
     again("one draw per request", BACKOFF),
     again("clamped jitter", BACKOFF),

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from random import Random
 
 from ds101.labs.lab04.harness.backend import behind
-from ds101.labs.lab04.scenarios import steady_load
+from ds101.labs.lab04.scenarios import aims, steady_load
 from ds101.labs.lab04.scenarios.churn import churn
 from ds101.labs.lab04.scenarios.systems import (
     Trials,
@@ -44,14 +44,20 @@ BALANCER_STAGES = _generated("Balancer", forwarding, 36, churn(forwarding, 8))
 LEAST_LOADED_STAGES = _generated("LeastLoaded", forwarding, 20, churn(forwarding, 5))
 RETRYING_STAGES = _generated("Retrying", retrying, 34, churn(retrying, 8))
 STICKY_STAGES = _generated("Sticky", hashing, 20, churn(wide_hashing, 10, restarts=True))
-LOST_PINGS = SimulationStage("lost pings", _nodes("Balancer"), steady_load.lost_pings)
+LOST_PINGS = SimulationStage("lost pings", _nodes("Balancer"), steady_load.lost_pings, aim=aims.RESULT_WITHOUT_PONGS)
 FLOODS = {
-    part: SimulationStage(f"{part}, flood", _nodes(part), steady_load.flood, display_name="a flood of requests")
+    part: SimulationStage(
+        f"{part}, flood", _nodes(part), steady_load.flood, display_name="a flood of requests", aim=aims.FLOOD
+    )
     for part in ("Balancer", "LeastLoaded", "Sticky")
 }
 SLOW_BACKEND = SimulationStage("one slow backend", _nodes("LeastLoaded"), steady_load.one_slow_backend)
-SHORT_OUTAGES = SimulationStage("short outages", _nodes("LeastLoaded"), steady_load.short_outages)
-TOTAL_OUTAGES = SimulationStage("total outages", _nodes("Retrying"), steady_load.total_outages)
-TIMEOUTS = SimulationStage("endless timeouts", _nodes("Retrying"), steady_load.endless_timeouts)
-STORM = SimulationStage("stalled backends", _nodes("Retrying"), steady_load.stalled_backends)
-GROWTH = SimulationStage("a backend joins", _nodes("Sticky"), steady_load.growing_cluster)
+SHORT_OUTAGES = SimulationStage(
+    "short outages", _nodes("LeastLoaded"), steady_load.short_outages, aim=aims.RECOVERY_WITH_LOAD
+)
+TOTAL_OUTAGES = SimulationStage(
+    "total outages", _nodes("Retrying"), steady_load.total_outages, aim=aims.RETRY_AFTER_OUTAGE
+)
+TIMEOUTS = SimulationStage("endless timeouts", _nodes("Retrying"), steady_load.endless_timeouts, aim=aims.LAST_ATTEMPT)
+STORM = SimulationStage("stalled backends", _nodes("Retrying"), steady_load.stalled_backends, aim=aims.RETRY)
+GROWTH = SimulationStage("a backend joins", _nodes("Sticky"), steady_load.growing_cluster, aim=aims.NEW_BACKEND)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from autograder.mutants import mutant_named, reference
+from autograder.mutants import listed, mutant_named, reference
+from autograder.mutants.lab04 import PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis.monitor import Monitor, Rule
 from ds101.labs.lab04.harness.backend import behind
@@ -69,3 +70,32 @@ def test_the_pictures_name_what_they_compare():
     assert "With health checks" in repr(dead_backend())
     assert "LeastLoaded" in repr(throughput([Balancer, LeastLoaded], rates=(20,)))
     assert "p99, Balancer" in repr(latencies([Balancer], rate=20))
+
+
+def with_single_timer(edits=None):
+    """Return the parts of a solution that has one timer for all attempts, after these edits."""
+    return listed("lab04", "single timer: with edits", SINGLE_TIMER | (edits or {})).parts()
+
+
+def test_a_balancer_may_time_out_its_attempts_with_a_timer_of_its_own():
+    balancer, _, retrying, _ = with_single_timer()
+    assert not Monitor(run_of(balancer, service=(0.01, 5.0))).violations
+    monitor = Monitor(run_of(retrying, requests=3, service=(5.0,), **RETRIES), retries=True)
+    assert not monitor.violations
+    assert sum(map(len, monitor.backoffs.values())) == 3
+
+
+@pytest.mark.parametrize(("factor", "problem"), [(0.9, "was still waiting"), (1.1, "had not replied Failed")])
+def test_a_timer_of_its_own_must_be_neither_early_nor_late(factor, problem):
+    balancer, *_ = with_single_timer({"self.turn = 0": f"self.turn = 0\n        self.TIMEOUT *= {factor}"})
+    assert problem in Monitor(run_of(balancer, service=(5.0,))).violations[Rule.REPLY].headline
+
+
+def test_the_budget_applies_to_a_balancer_with_a_timer_of_its_own():
+    _, _, retrying, _ = with_single_timer({PAY: ""})
+    assert Monitor(run_of(retrying, service=(5.0,), **RETRIES), retries=True).violations
+
+
+def test_a_real_timer_of_its_own_may_be_late():
+    balancer, *_ = with_single_timer({"Sweep(), after=self.TIMEOUT": "Sweep(), after=2 * self.TIMEOUT"})
+    assert not Monitor(run_of(balancer, service=(0.3,), margin=0.5)).violations

@@ -2,6 +2,9 @@
 
 It uses only what the balancer itself has received, so no rule depends on how the network behaved. On real processes,
 the setting `margin` extends every deadline, because timers may fire late there.
+
+An attempt times out when its `Expire` timer fires. If the balancer measures the time in another way, such as with one
+timer for all attempts, the attempt times out exactly TIMEOUT seconds after it began.
 """
 
 from __future__ import annotations
@@ -27,6 +30,7 @@ EPSILON = 1e-4  # An allowance for rounding, in seconds.
 PING_RULE = "Every backend, dead or alive, must be pinged every 0.5 to 1.5 periods."
 HEDGING_RULE = "A request may have only one outstanding attempt, which rules out hedged requests."
 LATE_RESULT_RULE = "Only the Result of an outstanding attempt may lead to a Response."
+TIMEOUT_RULE = "An attempt must end after exactly TIMEOUT seconds, which rules out waiting for a periodic tick."
 PONG_RULE = "A backend with a recent Pong is healthy, however many of its attempts have timed out."
 
 
@@ -65,10 +69,12 @@ REPLY_RULES = {State.SERVED: requirements.RESPONDS_AT_ONCE, State.DONE: requirem
 class _Request:
     id: int
     key: str
+    client: str
     state: State = State.NEW
     attempt: int = 0
     backend: str = ""
     since: float = 0.0  # The time at which the latest attempt began or timed out.
+    has_timer: bool = False  # Whether the handler that forwarded the latest attempt also set its Expire timer.
     value: str = ""
     share: float | None = None  # The latest backoff, as a share of its limit.
     budget: str = ""  # The facts that decided whether it may be retried.
@@ -110,8 +116,17 @@ class Monitor:
         self._backends = [node for node in run.classes if node != BALANCER]
         self._now, self._epoch = 0.0, 0
         self._reset(running=False)
+        self._timers = {
+            (event.cause, event.body["id"], event.body["attempt"])
+            for event in run.trace
+            if event.kind == "set" and event.type == "Expire" and event.body.keys() >= {"id", "attempt"}
+        }
         for trigger, sends in _handler_runs(run):
             self._now = trigger.at
+            for overdue in self._overdue(sends):
+                if "margin" in run.settings:
+                    return  # Real timers are late, so the order of this timeout and the next events is unknown.
+                self._time_out(overdue, at=self._deadline(overdue))
             self._check_deadlines()
             request = self._receive(trigger)
             for send in sends:
@@ -145,6 +160,21 @@ class Monitor:
     def _backoff_limit(self, request: _Request) -> float:
         return float(min(self._settings["MAX_BACKOFF"], self._settings["BACKOFF"] * 2 ** (request.attempt - 1)))
 
+    def _deadline(self, request: _Request) -> float:
+        return float(request.since + self._settings["TIMEOUT"])
+
+    def _overdue(self, sends: list[Event]) -> list[_Request]:
+        """Return the requests whose attempts have timed out without an Expire timer, starting with the earliest."""
+        failed = {send.dst for send in sends if send.type == "Failed"}
+        overdue = []
+        for request in self._pending.values():
+            if request.state is State.OUTSTANDING and not request.has_timer:
+                # Rounding can make the balancer's own deadline slightly earlier, which shows in its reply.
+                allowance = EPSILON if request.client in failed else 0.0
+                if self._deadline(request) <= self._now + allowance:
+                    overdue.append(request)
+        return sorted(overdue, key=self._deadline)
+
     def _check_deadlines(self) -> None:
         for backend in self._backends:
             if (
@@ -161,6 +191,12 @@ class Monitor:
                     requirements.EXPIRES_ON_TIME,
                     f"{timer} had not fired, although its TIMEOUT of {timeout:g} s had passed.",
                 )
+            elif request.state is State.EXHAUSTED and waited > 0:
+                problem = f"request {request.id} had timed out at {request.since:.3f} s, but n1 had not replied Failed."
+                if request.budget:
+                    self._report(Rule.REPLY, requirements.WITHIN_BUDGET, f"{problem}{request.budget}")
+                else:
+                    self._report(Rule.REPLY, requirements.EXPIRES_ON_TIME, f"{problem} {TIMEOUT_RULE}")
             elif request.state is State.WAITING and waited > (limit := self._backoff_limit(request)):
                 self._report(
                     Rule.BACKOFF,
@@ -177,7 +213,9 @@ class Monitor:
             return None
         elif event.type == "Request":
             self._tokens = min(self._tokens + 1, self._settings.get("MAX_TOKENS", 0))
-            new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(**event.body)
+            new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(
+                **event.body, client=event.src
+            )
             return new
         elif event.type in ("Pong", "Result"):
             self._heard[event.src] = self._now
@@ -189,18 +227,20 @@ class Monitor:
             return None
         if event.type == "Result":
             request.state, request.value = State.SERVED, event.body["value"]
+        elif request.has_timer:
+            self._time_out(request, at=self._now)
         else:
-            self._time_out(request)
+            return None  # The balancer uses this timer in its own way.
         return request
 
-    def _time_out(self, request: _Request) -> None:
-        if (waited := self._now - request.since) < (timeout := self._settings["TIMEOUT"]) - EPSILON:
+    def _time_out(self, request: _Request, at: float) -> None:
+        if (waited := at - request.since) < (timeout := self._settings["TIMEOUT"]) - EPSILON:
             self._report(
                 Rule.REPLY,
                 requirements.EXPIRES_ON_TIME,
                 f"request {request.id} expired after {waited:.3f} s, but TIMEOUT is {timeout:g} s.",
             )
-        request.state, request.since = State.EXHAUSTED, self._now
+        request.state, request.since = State.EXHAUSTED, at
         if self._retries:
             attempts, cost, capacity = (self._settings[name] for name in ("MAX_ATTEMPTS", "RETRY_COST", "MAX_TOKENS"))
             request.budget = (
@@ -280,6 +320,7 @@ class Monitor:
         self._epoch += is_ambiguous
         request.state, request.since, request.budget = State.OUTSTANDING, self._now, ""
         request.attempt, request.backend = send.body["attempt"], send.dst
+        request.has_timer = (send.cause, request.id, request.attempt) in self._timers
 
     def _record_backoff(self, request: _Request) -> None:
         share = (self._now - request.since) / self._backoff_limit(request)

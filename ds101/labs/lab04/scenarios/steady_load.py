@@ -76,7 +76,9 @@ def short_outages(random: Random, size: int) -> Iterator[Trial]:
     for _ in range(6 * size):
         service = [random.choice((0.05, 0.2, 0.3)) for _ in range(2)]
         settings = {"PERIOD": 0.1, "TIMEOUT": 0.8, "service": service}
-        yield _with_outages(random, settings, random.choice(("n2", "n3")))
+        # The slower backend may get no requests at all, depending on how the balancer breaks ties.
+        faster = "n2" if service[0] <= service[1] else "n3"
+        yield _with_outages(random, settings, faster)
 
 
 def total_outages(random: Random, size: int) -> Iterator[Trial]:
