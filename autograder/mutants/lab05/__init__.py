@@ -49,6 +49,34 @@ SAY = """\
         self.show(self.id, text)
 """
 
+BATCHING_ROOM = """\
+from ds101 import Timer
+
+
+class Flush(Timer):
+    pass
+
+
+class CausalBroadcast(Room):
+"""
+SAY_LATER = """\
+        if not self.outbox:
+            self.set_timer(Flush(), after=0.08)
+        self.outbox.append(Post(self.id, text, dict(self.shown)))
+        self.show(self.id, text)
+
+    @on(Flush)
+    def flush(self, timer):
+        for post in self.outbox:
+            self.broadcast(post)
+        self.outbox = []
+"""
+BATCHING = {
+    "class CausalBroadcast(Room):\n": BATCHING_ROOM,
+    "        self.waiting = []": "        self.outbox = []\n        self.waiting = []",
+    SAY: SAY_LATER,
+}
+
 MUTANTS = [
     # Task 1
     mutant("ignores the received timestamp: it only counts its own events", {CATCH_UP: "pass\n"}, SEND_RECEIVE, CLOCK),
@@ -231,4 +259,31 @@ MUTANTS = [
         EVENTUAL,
     ),
     mutant("does nothing: it ignores every new post", {SAY: "        pass\n"}, SELF_DELIVERY, EVENTUAL),
+    # The bugs that are hardest to find, in other designs
+    mutant(
+        "limits what it hears: a clock with separate counters advances by at most 1,000 per message",
+        {"max(self.heard, time)": "max(self.heard, min(time, self.own + 1000))"},
+        SEND_RECEIVE,
+        CLOCK,
+        design="alternative_2",
+    ),
+    mutant(
+        "bounded table of notes: it ignores a post while 100 others are held back",
+        {"if note.name in self.shown:": "if note.name in self.shown or (note.parents and len(self.held_back) >= 100):"},
+        EVENTUAL,
+        design="alternative_2",
+    ),
+    mutant(
+        "sends the end of its screen: a message carries only the latest 100 posts",
+        {"Screen(tuple(self.screen))": "Screen(tuple(self.screen[-100:]))"},
+        CAUSAL,
+        design="alternative_1",
+    ),
+    mutant(
+        "bounded queue behind batches: a chat that batches its posts holds back only the latest 100",
+        BATCHING | {ENQUEUE: "        self.waiting = [*self.waiting, post][-100:]\n"},
+        EVENTUAL,
+    ),
 ]
+
+CORRECT = [mutant("batched posts: a timer sends the posts of the last 0.08 seconds together", BATCHING)]

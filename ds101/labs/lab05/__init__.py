@@ -9,7 +9,7 @@ are no Byzantine faults.
 - stages.py    the nodes and trials of each stage
 - pictures.py  the opening figure of the notebook
 - properties/  the graded checks
-- scenarios/   the systems from which trials are generated
+- scenarios/   the systems from which trials are generated, and the situations that they aim at
 - harness/     the test nodes of Tasks 1 to 3, and the nodes of the experiment
 - analysis/    the happens-before relation of a run, the screens of a chat, and trace filters
 """

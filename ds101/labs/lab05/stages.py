@@ -11,6 +11,7 @@ from ds101.labs.lab05.harness.base_node import Work, Write
 from ds101.labs.lab05.harness.clock_nodes import LamportNode, VectorNode, reject_aliasing_in_sandbox
 from ds101.labs.lab05.harness.comparison_node import ComparisonNode
 from ds101.labs.lab05.harness.event_log_node import LogNode, Sort
+from ds101.labs.lab05.scenarios.aims import STRAGGLER
 from ds101.labs.lab05.scenarios.systems import (
     backlogs,
     chats,
@@ -122,8 +123,9 @@ BROADCAST_TRIAL_STAGES = (
     StressStage(
         "CausalBroadcast, backlog",
         _chat,
-        FullTrials(backlogs, 3),
+        FullTrials(backlogs, 2),
         display_name="long hold-back queues",
+        aim=STRAGGLER,
         shrinking=SHRINKING,
     ),
     _REAL_CHAT,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from dataclasses import replace
 from enum import Enum
 from functools import partial
 from random import Random
@@ -31,11 +32,12 @@ from ds101.labs.lab05.properties.task4_causal_broadcast import (
     immediate_self_delivery,
     integrity,
 )
-from ds101.labs.lab05.scenarios.systems import chats
+from ds101.labs.lab05.scenarios.aims import STRAGGLER
+from ds101.labs.lab05.scenarios.systems import backlogs, chats
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import TypeRegistry
 from ds101.trace import Event, Trace
-from ds101.trials import Run, Trial, TrialGenerator
+from ds101.trials import FullTrials, Run, Trial, TrialGenerator
 from ds101.verdict import Verdict
 
 LamportClock, VectorClock, relation, total_order, CausalBroadcast = reference("lab05")
@@ -402,3 +404,18 @@ def test_an_infinite_loop_is_reported() -> None:
 
     text_report = judge("lab05", CausalBroadcast, only="your own at once", worlds=frozenset({"orders"})).text()
     assert "so it is probably stuck in an infinite loop" in text_report
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["bounded queue behind batches", "sends the end of its screen"])
+def test_the_backlog_builds_up_whenever_and_however_a_chat_sends_its_posts(name: str) -> None:
+    mutant = mutant_named("lab05", name)
+    trial = next(iter(FullTrials(backlogs)(Random(1), 1)))
+    run = trial.run(mutant.parts()[-1], watch=False)
+    assert STRAGGLER.is_reached(run)
+    assert Verdict.BROKEN in (causal_delivery.check(run).verdict, eventual_delivery.check(run).verdict)
+
+
+def test_a_chat_without_a_backlog_does_not_reach_the_situation() -> None:
+    trial = next(iter(FullTrials(lambda random: replace(backlogs(random), fixed_faults=()))(Random(1), 1)))
+    assert not STRAGGLER.is_reached(trial.run(reference("lab05")[-1], watch=False))

@@ -1,1 +1,1 @@
-"""The systems from which the trials of lab05 are generated."""
+"""The systems from which the trials of lab05 are generated, and the situations that they aim at."""

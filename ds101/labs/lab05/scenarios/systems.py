@@ -23,6 +23,7 @@ UNIT = 0.01  # seconds
 REAL_UNIT = 0.02  # seconds
 CLIENT_TIMEOUT = 5.0  # seconds
 MAX_SKEW = 300.0  # seconds
+MAX_BATCHING = 0.1  # The longest time for which a solution may hold a post back, in seconds.
 MAX_POSTS = 150  # A correct solution may deliver a whole hold-back queue recursively, so this must stay modest.
 # Counters pass these values during a trial. A correct clock may catch up one step at a time, which rules out 2**32.
 BOUNDARIES = (10, 10, 100, 2**8, 1000, 2**16, 10**6)
@@ -50,7 +51,7 @@ def _nodes(random: Random, n: int) -> System:
         max_faults=5,
         max_outage=20,
         max_clients=8,
-        settle=10 * UNIT,
+        settle=MAX_BATCHING,
     )
 
 
@@ -144,10 +145,20 @@ def slow_chats(random: Random) -> System:
 
 
 def backlogs(random: Random) -> System:
-    """A long chat in which the first post reaches one node last, while the others get duplicates of old posts."""
+    """A long chat whose last post reaches one node first, and whose first post reaches it last.
+
+    Meanwhile, another node gets duplicates of old posts.
+    """
     author, bystander, receiver = random.sample(node_names(3), 3)
-    straggler = begin_and_end(0.0, UNIT, "one link", author, receiver, ("delay", 100 * UNIT), ("reorder", 1.0))
-    duplicates = FaultEvent(0.0, "stale", (author, bystander, ("stale", 1.0)), 2)
+
+    def delayed(sender: str, until: float, delay: float, number: int) -> Iterator[FaultEvent]:
+        yield from begin_and_end(
+            0.0, until, "one link", sender, receiver, ("delay", delay), ("reorder", 1.0), number=number
+        )
+
+    first_sent = MAX_BATCHING + UNIT  # By this time, even a solution that batches its posts has sent the first one.
+    last_written = 60 * UNIT
+    backlog_delay = last_written + 2 * first_sent
     system = _nodes(random, 3)
     author_weight = random.choice((4, 30))
     bystander_weight = random.choice((1, 4))
@@ -155,11 +166,19 @@ def backlogs(random: Random) -> System:
         system,
         operations=[lambda turn: Say(f"post {turn.number}")],
         servers=[author] * author_weight + [bystander] * bystander_weight + [receiver],
-        max_operations=MAX_POSTS - 1,
+        max_operations=MAX_POSTS - 2,
         faults=(),
-        warm_up=2 * UNIT,
-        fixed_workload={"first": [Call(author, Say("post 0"), CLIENT_TIMEOUT)]},
-        fixed_faults=[*straggler, duplicates],
+        warm_up=first_sent + UNIT,
+        fixed_workload={
+            "first": [Call(author, Say("post 0"), CLIENT_TIMEOUT)],
+            "last": [Call(author, Say("last post"), CLIENT_TIMEOUT, after=last_written)],
+        },
+        fixed_faults=[
+            *delayed(author, first_sent, backlog_delay, number=1),  # The delays of overlapping faults add up.
+            *delayed(author, last_written, backlog_delay, number=2),
+            *delayed(bystander, last_written, backlog_delay, number=3),
+            FaultEvent(0.0, "stale", (author, bystander, ("stale", 1.0)), 4),
+        ],
     )
 
 
