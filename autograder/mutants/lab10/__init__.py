@@ -167,6 +167,20 @@ CONSISTENT = [
         },
         LINEARIZABILITY,
     ),
+    mutant(
+        "no write-back of equal values: a read skips phase 2 if the values agree, although their tags differ",
+        {
+            "        request, (tag, value) = self": "        values = {value for _, value in self.found[op].values()}\n"
+            "        request, (tag, value) = self",
+            RESULTS: RESULTS + "        if isinstance(request, Read) and len(values) == 1:\n" + RETURN_VALUE,
+        },
+        LINEARIZABILITY,
+    ),
+    mutant(
+        "unchanged value skipped: a replica keeps its old tag if a write repeats its value",
+        {IS_NEWER: "if tag > self.newest(key)[0] and value != self.newest(key)[1]:"},
+        LINEARIZABILITY,
+    ),
 ]
 
 START = "        self.set_timer(AntiEntropy(), after=PERIOD)\n        ### END SOLUTION\n\n    @on(Get)"
@@ -308,4 +322,45 @@ AVAILABLE = [
     ),
 ]
 
-MUTANTS = [*CONSISTENT, *AVAILABLE]
+# These are the bugs that the fewest trials find.
+IN_OTHER_DESIGNS = [
+    mutant(
+        "stamps not compared: a read that retransmits skips its write-back if only the values agree",
+        {"all(reply == newest for": "all(reply[1] == newest[1] for"},
+        LINEARIZABILITY,
+        design="alternative_1",
+    ),
+    mutant(
+        "write count unused: concurrent writes at one node can get the same stamp",
+        {"(newest[0][0] + 1, count, self.id)": "(newest[0][0] + 1, 0, self.id)"},
+        LINEARIZABILITY,
+        design="alternative_1",
+    ),
+    mutant(
+        "call numbers reused: after a restart, a delayed Merged is mistaken for the reply to a new operation",
+        {
+            "        self.in_progress: dict": "        self.calls = []\n        self.in_progress: dict",
+            "        self.set_timer(Expire(call)": "        self.calls.append(call)\n"
+            "        call = str(len(self.calls) - 1)\n"
+            "        self.set_timer(Expire(call)",
+            "newest.number + 1, merged.call": "newest.number + 1, self.calls[int(merged.call)]",
+            "self.send(call, reply)": "self.send(self.calls[int(call)], reply)",
+        },
+        LINEARIZABILITY,
+        design="alternative_2",
+    ),
+    mutant(
+        "logs no longer sent: a node stops sending its writes 50 rounds after it has accepted one",
+        {
+            "        self.set_timer(Round(), after": "        self.idle_rounds = 0\n"
+            "        self.set_timer(Round(), after",
+            "        number = 1 + sum(": "        self.idle_rounds = 0\n        number = 1 + sum(",
+            EACH_KEY: "        self.idle_rounds += 1\n"
+            "        for key in self.storage if self.idle_rounds < 50 else ():",
+        },
+        CONVERGENCE,
+        design="alternative_2",
+    ),
+]
+
+MUTANTS = [*CONSISTENT, *AVAILABLE, *IN_OTHER_DESIGNS]

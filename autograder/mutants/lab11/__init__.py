@@ -127,4 +127,44 @@ MUTANTS = [
         OBSERVED_REMOVE,
     ),
     mutant("one-byte tags: the tags repeat after 256 additions", {NUMBER: f"{NUMBER} % 256"}, ADD_WINS),
+    # Identifiers
+    mutant(
+        "tags without a separator: tag 10 of n1 equals tag 0 of n11",
+        {
+            NUMBER: 'number = self.storage["number"] = self.storage.get("number", -1) + 1',
+            ADD: ADD.replace("/", ""),
+        },
+        ADD_WINS,
+    ),
+    mutant(
+        "numbers compared as strings: a merge considers addition 10 older than addition 9",
+        {"int(number) > int(seen.get(node, 0))": "number > str(seen.get(node, 0))"},
+        OBSERVED_REMOVE,
+        design="alternative_1",
+    ),
+    # The hidden limits in other designs
+    mutant(
+        "one-byte numbers: the numbers of a node's additions wrap around after 255",
+        {"number = self.seen.get(self.id, 0) + 1": "number = (self.seen.get(self.id, 0) + 1) % 256"},
+        ADD_WINS,
+        design="alternative_1",
+    ),
+    mutant(
+        "limited exchanges: a node stops its push-pull gossip after 500 rounds",
+        {
+            "        self.news: list[str] = []\n": "        self.news: list[str] = []\n        self.rounds = 0\n",
+            '        self.send(self.random.choice(self.peers), Gossip({"news"': "        self.rounds += 1\n"
+            "        if self.rounds > 500:\n"
+            "            return\n"
+            '        self.send(self.random.choice(self.peers), Gossip({"news"',
+        },
+        DISSEMINATION,
+        design="alternative_1",
+    ),
+    mutant(
+        "capped events: gossip carries only the last 200 events",
+        {"Gossip(self.events)": "Gossip(dict(sorted(self.events.items())[-200:]))"},
+        DISSEMINATION,
+        design="alternative_2",
+    ),
 ]

@@ -15,10 +15,11 @@ from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY_NODE
 
+SEND_TIME = 5 * HOP  # A store may wait for a timer before it sends a message. The script allows this long for that.
 # A crash drops the messages that are in flight to the node, so it must restart before its requests are answered.
-REQUEST_DELAY = 4 * HOP
-REPLY_DELAY = DEADLINE / 4  # The coordinator can still finish both phases by the deadline.
-WRITE_TIME = 6 * HOP  # The other nodes complete a write in this time.
+REQUEST_DELAY = SEND_TIME + 3 * HOP
+WRITE_TIME = 2 * SEND_TIME  # The other nodes complete a write in this time.
+REPLY_DELAY = SEND_TIME + 2 * WRITE_TIME + 3 * HOP  # The replies arrive just after the coordinator's next request.
 READ_CHANCE = 0.7  # A request to the coordinator is a read.
 
 
@@ -41,7 +42,7 @@ def restarting_coordinator(random: Random) -> System:
 
     operation = read if random.random() < READ_CHANCE else write
     interrupted_at = WRITE_TIME
-    answered_at = interrupted_at + REQUEST_DELAY + HOP
+    answered_at = interrupted_at + SEND_TIME + REQUEST_DELAY + HOP
     write("w1", writer, 0.0)
     operation("c1", coordinator, interrupted_at)
     write("w2", writer, answered_at)
@@ -49,7 +50,8 @@ def restarting_coordinator(random: Random) -> System:
     operation("c2", coordinator, answered_at + 2 * WRITE_TIME)
     read("ada", writer, answered_at + 2 * DEADLINE)
 
-    crash_at, restart_at = round(interrupted_at + HOP, 6), round(interrupted_at + 2 * HOP, 6)
+    crash_at = round(interrupted_at + SEND_TIME, 6)
+    restart_at = round(crash_at + HOP, 6)
     faults = [
         FaultEvent(0.0, "one link", (coordinator, ANY_NODE, ("delay", REQUEST_DELAY), ("one_way", True)), 0),
         FaultEvent(0.0, "one link", (ANY_NODE, coordinator, ("delay", REPLY_DELAY), ("one_way", True)), 1),
