@@ -41,6 +41,8 @@ def execute(job: Job) -> Result:
     grades = tuple(fake_grade(question, undecided and question is job.questions[0]) for question in job.questions)
     if "other" in behavior:
         grades = tuple(replace(grade, points=0.0, verdicts=(("first", "broken"),)) for grade in grades)
+    if "note" in behavior:
+        grades = tuple(replace(grade, notes=("Remark.",)) for grade in grades)
     overloaded = "overloaded" in behavior and (earlier_calls == 0 or "always" in behavior)
     if overloaded:
         grades = tuple(replace(grade, points=0.0) for grade in grades)

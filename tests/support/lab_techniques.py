@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from autograder.mutants import parts_of, reference_source
+from autograder.mutants.lab12.extensions import LEADER_STICKINESS, PRE_VOTE
 
 
 class Technique(NamedTuple):
@@ -206,4 +207,157 @@ class Tally(Tally):
         self.send(client, Done())
         super().show(look, client)
 """, "The reply must be Seen or Total"),
+]  # fmt: skip
+
+HANDS_OVER = """
+class TimeoutNow(Message):
+    term: int
+class {part}({part}):
+    def {lead}(self):
+        self.led_since = self.now()
+        super().{lead}()
+    def hear(self, reply, follower):
+        super().hear(reply, follower)
+        if self.role == "leader" and self.now() - self.led_since > 2 * self.ELECTION_TIMEOUT[1]:
+            self.role = "follower"
+            self.await_leader()
+            self.send(follower, TimeoutNow(self.term))
+    @on(TimeoutNow)
+    def take_the_lead(self, message, leader):
+        if message.term == self.term:
+            self.stand_for_election(None)
+"""
+
+# These solutions have no bug, so the lab's rule must be the only failure in their reports.
+BLOCKED = [
+    *(technique for technique in RULED_OUT if technique.name in ("full jitter", "a combiner")),
+    Technique("lab03", "jittered rounds", "probe completeness", """
+class Prober(Prober):
+    def probe(self, timer):
+        super().probe(timer)
+        self.set_timer(Round(), after=self.PERIOD * self.random.uniform(0.85, 1.15))
+""", "jittered rounds"),
+    Technique("lab03", "a grace period", "probe completeness", """
+class Prober(Prober):
+    def start(self):
+        super().start()
+        self.missed = set()
+    def conclude(self, target, answered):
+        if answered or target in self.missed:
+            super().conclude(target, answered)
+        self.missed = self.missed - {target} if answered else self.missed | {target}
+""", "a grace period"),
+    Technique("lab04", "hedging after a delay", "exactly one reply", """
+class Hedge(Timer):
+    id: int
+class Balancer(Balancer):
+    def accept(self, request, client):
+        super().accept(request, client)
+        self.set_timer(Hedge(request.id), after=self.TIMEOUT / 4)
+    @on(Hedge)
+    def hedge(self, timer):
+        first = self.outstanding.get((timer.id, 1))
+        others = [peer for peer, at in self.last_pong.items() if peer != first and at > self.now() - 2 * self.PERIOD]
+        if first and others:
+            self.send(self.random.choice(others), Forward(timer.id, 1, self.requests[timer.id][1]))
+""", "hedged requests"),
+    Technique("lab12", "pre-vote", "vote counting", *PRE_VOTE.values(), "rules out pre-vote"),
+    Technique("lab12", "stickiness", "leader stability", *LEADER_STICKINESS.values(), "rules out leader stickiness"),
+    Technique("lab12", "transfer", "leader stability", HANDS_OVER.format(part="Raft", lead="become_leader"),
+              "leadership transfer"),
+    Technique("lab13", "transfer", "log replication", HANDS_OVER.format(part="Leader", lead="lead"),
+              "leadership transfer"),
+    Technique("lab13", "read index", "linearizability", """
+class Confirm(Message):
+    term: int
+    read: int
+class Confirmed(Message):
+    term: int
+    read: int
+class Store(Store):
+    def start(self):
+        super().start()
+        self.reads = {}
+    def add(self, request, client):
+        if self.role == "leader" and request.value is None and self.entries.term_at(self.committed) == self.term:
+            read = self.random.getrandbits(50)
+            self.reads[read] = (self.term, request.key, client, {self.id})
+            self.broadcast(Confirm(self.term, read))
+        else:
+            super().add(request, client)
+    @on(Confirm)
+    def confirm(self, message, leader):
+        self.send(leader, Confirmed(self.term, message.read))
+    @on(Confirmed)
+    def count_confirmation(self, message, peer):
+        term, key, client, confirmed = self.reads.get(message.read, (None, "", "", set()))
+        if self.role == "leader" and message.term == self.term == term:
+            confirmed.add(peer)
+            if 2 * len(confirmed) > len(self.peers) + 1:
+                del self.reads[message.read]
+                self.send(client, Reply(self.values.get(key)))
+""", "read index"),
+    Technique("lab13", "forwarding", "commit rule", """
+class Forwarded(Message):
+    request: Request
+    client: str
+class Leader(Leader):
+    known_leader = None
+    def append(self, request, leader):
+        super().append(request, leader)
+        if request.term == self.term:
+            self.known_leader = leader
+    def add(self, request, client):
+        if self.role != "leader" and self.known_leader:
+            self.send(self.known_leader, Forwarded(request, client))
+        else:
+            super().add(request, client)
+    @on(Forwarded)
+    def add_forwarded(self, message, peer):
+        if self.role == "leader":
+            self.add(message.request, message.client)
+""", "forwarding and queuing"),
+    Technique("lab13", "queuing", "commit rule", """
+class Leader(Leader):
+    queue = ()
+    def add(self, request, client):
+        if self.role == "candidate":
+            self.queue = (*self.queue, (request, client))
+        else:
+            super().add(request, client)
+    def flush(self):
+        queue, self.queue = self.queue, ()
+        for request, client in queue:
+            self.add(request, client)
+    def lead(self):
+        super().lead()
+        self.flush()
+    def follow(self):
+        super().follow()
+        self.flush()
+""", "forwarding and queuing"),
+    Technique("lab13", "batched acknowledgments", "commit rule", """
+class Flush(Timer):
+    pass
+class Leader(Leader):
+    def start(self):
+        super().start()
+        self.unacknowledged = {}
+    def append(self, request, leader):
+        if request.term != self.term or self.entries.term_at(request.prev_log_index) != request.prev_log_term:
+            return super().append(request, leader)
+        end = request.prev_log_index + len(request.entries)
+        self.follow()
+        self.take_over(request.prev_log_index, request.entries)
+        self.commit(min(request.leader_commit, end))
+        if not self.unacknowledged:
+            self.set_timer(Flush(), after=self.HEARTBEAT_INTERVAL / 4)
+        self.unacknowledged[leader] = AppendReply(self.term, True, end)
+    @on(Flush)
+    def flush(self, timer):
+        for leader, reply in self.unacknowledged.items():
+            if reply.term == self.term:
+                self.send(leader, reply)
+        self.unacknowledged = {}
+""", "batched acknowledgments"),
 ]  # fmt: skip

@@ -31,22 +31,26 @@ def _find_stickiness(run: Run) -> Sighting | None:
     """Find a candidate that a node turned down in its old term, or ignored, while it knew of a leader."""
     terms: dict[str, int] = {}  # The term of each node's latest message.
     heartbeats: dict[str, Event] = {}  # The latest one that each node has sent or received since it last campaigned.
+    sighting = None
+    has_adopted = False  # A solution that never adopts a candidate's term has a bug instead.
     for handler in run.analysis(handler_runs):
         trigger, node = handler.trigger, handler.trigger.node
         if issubclass(run.classes[node], HarnessPeer):
             continue
+        earlier_term = terms.get(node, 0)
         terms |= {send.src: send.body["term"] for send in handler.sent(*MESSAGES)}
         heartbeats |= {send.src: send for send in handler.sent("Heartbeat")}
         if trigger.kind == "restart" or handler.sent("RequestVote"):
             heartbeats.pop(node, None)
-        elif trigger.type == "Heartbeat" and trigger.body["term"] >= terms.get(node, 0):
+        elif trigger.type == "Heartbeat" and trigger.body["term"] >= earlier_term:
             heartbeats[node] = trigger
-        elif trigger.type == "RequestVote" and (heartbeat := heartbeats.get(node)):
-            term = trigger.body["term"]
-            if term > terms.get(node, 0) and not _crashed_in(run, trigger):
+        elif trigger.type == "RequestVote" and (term := trigger.body["term"]) > earlier_term:
+            if terms.get(node) == term:
+                has_adopted = True
+            elif sighting is None and node in heartbeats and not _crashed_in(run, trigger):
                 headline = f"{node} knew of a leader, and it did not consider {trigger.src}'s request for term {term}."
-                return Sighting(headline, Span(heartbeat.at, trigger.at))
-    return None
+                sighting = Sighting(headline, Span(heartbeats[node].at, trigger.at))
+    return sighting if has_adopted else None
 
 
 def _crashed_in(run: Run, trigger: Event) -> bool:

@@ -285,6 +285,17 @@ def test_the_table_separates_property_names_and_does_not_repeat_notes(course: Co
     assert notes == "check-serve: The kernel died.\nA note."
 
 
+def test_the_table_shows_the_notes_of_final_grades_until_they_are_regraded(course: Course) -> None:
+    submit(course, "ada", do="note")
+    _, output = run(course)
+    assert output.count("Remark.") == 1
+    assert None not in [grade.points for grade in recorded(course)["ada"].grades.values()]
+    assert "Remark." in run(course)[1]
+
+    submit(course, "ada")
+    assert "Remark." not in run(course, yes=True)[1]
+
+
 def test_the_results_have_no_broken_words_at_any_terminal_width(course: Course) -> None:
     reason, verdicts = "The notebook is truncated or corrupted.", (("arbitrary segmentation", "inconclusive"),)
     grades = {"check-decoder": RecordedGrade("check-decoder", [], None, 11.0, verdicts, reason, 1, 1, False)}

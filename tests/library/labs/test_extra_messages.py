@@ -90,7 +90,8 @@ def results(lab, solution, trials, *titles):
 
 
 def violations(*arguments):
-    return (result.headline for _, result in results(*arguments) if result.verdict is Verdict.BROKEN)
+    failures = (result for _, result in results(*arguments) if result.verdict is Verdict.BROKEN)
+    return (f"{failure.first_line} {failure.headline}" for failure in failures)
 
 
 @pytest.mark.slow

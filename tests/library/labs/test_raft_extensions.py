@@ -252,7 +252,7 @@ class Leader(Leader):
 def test_a_failure_names_the_rule_that_a_technique_breaks(lab: str, edits: Edits, name: str, rule: str) -> None:
     failure = first_failure(lab, edits, name)
     assert failure is not None
-    assert rule in failure.headline
+    assert rule in f"{failure.first_line} {failure.headline}"
 
 
 # Divergent logs

@@ -1,0 +1,93 @@
+"""A report names a ruled-out technique once, as the cause, and never offers one as the excuse for a bug."""
+
+from __future__ import annotations
+
+import pytest
+from lab_techniques import BLOCKED, Technique
+
+from autograder.mutants import Mutant, mutant_named, mutants_of
+from autograder.mutants.lab12.extensions import PRE_VOTE
+from ds101.checks.result import Requirement, broken
+from ds101.labs import judge, report_html, report_text
+from ds101.labs.checker import Checker
+from ds101.labs.ruled_out import RuledOut, attributed
+from ds101.labs.specification import Effort, find_lab
+
+SIMULATION = frozenset({"simulation"})
+TECHNIQUES = {technique.name: technique for technique in BLOCKED}
+QUICK = ("full jitter", "pre-vote", "read index")
+
+
+def unexplained_report(lab, parts, is_asked):
+    """Check some properties in the simulation, without the cost of shrinking a failure."""
+    specification = find_lab(lab)
+    asked = tuple(filter(is_asked, specification.properties))
+    checker = Checker(specification, specification.parts_among(parts), asked, Effort(worlds=SIMULATION), explain=False)
+    *_, (report, _) = checker.reports()
+    return report
+
+
+def report_on_task(technique: Technique):
+    needs = find_lab(technique.lab).property(technique.title).needs
+    return unexplained_report(technique.lab, technique.parts(), lambda prop: prop.needs == needs)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "technique",
+    [pytest.param(technique, marks=() if technique.name in QUICK else pytest.mark.extended) for technique in BLOCKED],
+    ids=repr,
+)
+def test_a_correct_solution_is_told_the_rule_once_and_no_violation(technique):
+    report = report_on_task(technique)
+    assert report.lab.property(technique.title).title in report.broken
+    assert report.ruled_out.keys() == report.broken
+    for text in (report.text(), "".join(report_text.short_verdict(report)), report_html.without_debugger(report)):
+        assert text.count("rules out") == text.count(technique.rule) == text.count("✗") == 1
+
+
+@pytest.mark.slow
+def test_a_replay_names_the_same_rule():
+    parts = TECHNIQUES["pre-vote"].parts()
+    result = judge("lab12", *parts, only="vote counting", worlds=SIMULATION).findings["a candidate counts votes"]
+    (replayed,) = judge("lab12", *parts, replay=result.replay).findings.values()
+    assert isinstance(result.rule, RuledOut)
+    assert (replayed.rule, replayed.headline) == (result.rule, result.headline)
+
+
+@pytest.mark.slow
+def test_a_stale_read_is_a_bug_although_it_bypasses_the_log():
+    parts = mutant_named("lab13", "local reads").parts()
+    report = unexplained_report("lab13", parts, lambda prop: prop.display_name == "linearizability")
+    assert "✗ linearizability" in report.text()
+    assert not report.ruled_out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("edits", "name"),
+    [
+        ({"self.see(request.term)": "pass"}, "term monotonicity"),
+        (PRE_VOTE | {"self.voted_for in (None, candidate) and ": ""}, "one vote per term"),
+    ],
+    ids=["without adopting terms", "pre-vote with two votes"],
+)
+def test_a_bug_that_resembles_or_accompanies_a_technique_is_reported(edits, name):
+    parts = Mutant("lab12", "buggy", "", edits, frozenset()).parts()
+    report = unexplained_report("lab12", parts, lambda prop: prop.display_name == name)
+    assert f"✗ {name}" in report.text()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lab", ["lab03", "lab04", "lab07", "lab12", "lab13"])
+def test_no_listed_bug_is_excused(lab, count):
+    for mutant in mutants_of(lab)[: count(1, None)]:
+        report = unexplained_report(lab, mutant.parts(), lambda prop, mutant=mutant: prop.title in mutant.breaks)
+        assert not report.ruled_out, mutant
+
+
+def test_an_exception_while_looking_for_a_technique_leaves_the_violation_as_it_is():
+    symptom = Requirement("A node replies.", "Does it?")
+    rule = RuledOut("This lab rules out waiting.", "Reply at once.", symptoms=(symptom,), find=lambda run: run.trace)
+    result = broken("n1 did not reply.", rule=symptom)
+    assert attributed(result, None, [rule]) is result
