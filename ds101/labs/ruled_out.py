@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class Sighting(NamedTuple):
-    """A use of a technique: a sentence that says what a node did, and the part of the run that shows it."""
+    """A use of a technique: a description of what a node did, and the part of the run that shows it."""
 
     headline: str
     span: Span
@@ -33,7 +33,7 @@ class RuledOut(Requirement):
     rule `symptoms` and `find`, and list it in `Lab.ruled_out`.
 
     Attributes:
-        statement: One sentence that names the technique and says what the lab requires instead.
+        statement: The rule, which names the technique and says what the lab requires instead.
         hint: How to do without the technique.
         symptoms: The other rules that a correct solution appears to break when it uses the technique.
         find: Returns the first use of the technique in a run, or None. A bug that merely has one of the symptoms must

@@ -34,5 +34,5 @@ def test_a_ruled_out_technique_is_noted_and_explained_once():
     (technique,) = (technique for technique in RULED_OUT if technique.name == "full jitter")
     grade = graded("lab04", technique.parts(), "Retrying", 10)
     assert (grade.points, grade.reason) == (2, "")
-    for texts in ([grade.text], [grade.html], grade.notes, dict(grade.explanations).values()):
-        assert "".join(texts).count("rules out full jitter") == 1
+    for strings in ([grade.text], [grade.html], grade.notes, dict(grade.explanations).values()):
+        assert "".join(strings).count("rules out full jitter") == 1

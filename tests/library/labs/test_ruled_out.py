@@ -38,7 +38,7 @@ def report_on_task(technique: Technique):
     [pytest.param(technique, marks=() if technique.name in QUICK else pytest.mark.extended) for technique in BLOCKED],
     ids=repr,
 )
-def test_a_correct_solution_is_told_the_rule_once_and_no_violation(technique):
+def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(technique):
     report = report_on_task(technique)
     assert report.lab.property(technique.title).title in report.broken
     assert report.ruled_out.keys() == report.broken

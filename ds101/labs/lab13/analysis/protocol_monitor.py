@@ -309,7 +309,8 @@ class Monitor:
             rule, text = error
             if event.dst in self._nodes:  # That node forwards several requests, so the monitor confuses their replies.
                 rule, text = rules.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
-            self._report(Rule.TECHNIQUE if isinstance(rule, RuledOut) else Rule.REPLY, rule, event, text)
+            group = Rule.TECHNIQUE if isinstance(rule, RuledOut) else Rule.REPLY
+            self._report(group, rule, event, text)
         if event.type in WITH_TERM:
             node.sent_term = max(node.sent_term, body["term"])
             self._adopt(node, event)
