@@ -92,6 +92,7 @@ def _client_messages(
 ) -> list[Operation]:
     """Return operations that produce every sequence of messages that a server can receive from a correct client."""
     first_number = random.choice(FIRST_NUMBERS)
+    aliases: dict[str, str] = random.choice(({}, {}, {"ada": "c1", "bob": "c11"}))
     card_of: dict[tuple[str, int], str] = {}
 
     def numbers(turn: Turn) -> list[int]:
@@ -99,7 +100,8 @@ def _client_messages(
         if used:
             return used
         if random.random() < SHARED_START_CHANCE:
-            return [first_number]
+            # Without a separator, operation 11 of c1 and operation 1 of c11 have the same key.
+            return [int(f"1{first_number}") if aliases.get(turn.client) == "c1" else first_number]
         return [random.choice(FIRST_NUMBERS)]
 
     def new(turn: Turn) -> int:
@@ -118,9 +120,10 @@ def _client_messages(
         incarnation = random.choice(incarnations)
         if kind is None:
             kind = random.choice((Request, Request, Cancel))
+        client = aliases.get(turn.client, turn.client)
         if kind is Cancel:
-            return Call(turn.node, Cancel(turn.client, number, incarnation), after=after)
-        return Call(turn.node, Request(turn.client, number, card, incarnation), after=after)
+            return Call(turn.node, Cancel(client, number, incarnation), after=after)
+        return Call(turn.node, Request(client, number, card, incarnation), after=after)
 
     def retried(turn: Turn, kind: type) -> list[Call]:
         number = new(turn)

@@ -17,7 +17,7 @@ from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP, LOSS, PARTITIONS, PAUSE, UNRELIABLE_LINKS
 from ds101.trials.planning import calls_of
-from ds101.trials.scales import log_uniform, similar_strings
+from ds101.trials.scales import log_uniform, repeating_values, similar_strings
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 
@@ -89,6 +89,31 @@ def single_server(random: Random) -> System:
     """A primary without a backup, sometimes next to an idle server, on an unreliable network."""
     system = _store(random, "never", random.choice((1, 2)))
     return replace(system, faults=(*UNRELIABLE_LINKS, *PARTITIONS), max_operations=60)
+
+
+def repeated_values(random: Random, backups: str) -> System:
+    """Clients that put the same few values to one key. A put that changes nothing must still be deduplicated."""
+    system = _store(random, backups, 1 if backups == "never" else 2)
+    key = similar_strings(random)[0]
+    next_value = repeating_values(random)
+
+    def put(_: Turn) -> Perform:
+        return Perform("put", key, next_value(key))
+
+    return replace(
+        system,
+        operations=[
+            put,
+            lambda turn: [put(turn)] * 2,
+            lambda _: [Redeliver(), Perform("get", key)],
+        ],
+        max_clients=4,
+        max_operations=20,
+        faults=UNRELIABLE_LINKS,
+        max_faults=1,
+        max_outage=4,
+        audit={AUDITOR: _audit(random, backups, [key])},
+    )
 
 
 def _replicated(random: Random, backups: str) -> System:

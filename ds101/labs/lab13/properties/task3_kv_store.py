@@ -6,7 +6,7 @@ from ds101.checks.result import CheckResult
 from ds101.labs.lab13.analysis.client_history import check_linearizable
 from ds101.labs.lab13.analysis.progress import check_availability
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
-from ds101.labs.lab13.stages import STORE_CLUSTERS, STORE_LEADER, STORE_TAKEOVER
+from ds101.labs.lab13.stages import STORE_CLUSTERS, STORE_LEADER, STORE_REPEATS, STORE_TAKEOVER
 from ds101.labs.specification import property_of
 from ds101.labs.stages.trace_filters import requests_and_faults
 from ds101.trials import Run
@@ -19,7 +19,7 @@ from ds101.trials import Run
     display_name="election safety",
     hint="Which votes did the leader count? Did a node forget its term or its vote, including a vote for itself?",
     needs=("Store",),
-    stages=(STORE_TAKEOVER, STORE_LEADER, *STORE_CLUSTERS),
+    stages=(STORE_TAKEOVER, STORE_REPEATS, STORE_LEADER, *STORE_CLUSTERS),
 )
 def election_safety(run: Run) -> CheckResult:
     """A node votes at most once per term, and it is the leader only from when it has the votes of a majority in its
@@ -36,7 +36,7 @@ def election_safety(run: Run) -> CheckResult:
     hint="Which nodes had stored the entry, and from which term is it? Do they still have it after a crash, and do "
     "they compare it with a candidate's log when they vote?",
     needs=("Store",),
-    stages=(STORE_TAKEOVER, STORE_LEADER, *STORE_CLUSTERS),
+    stages=(STORE_TAKEOVER, STORE_REPEATS, STORE_LEADER, *STORE_CLUSTERS),
 )
 def log_matching(run: Run) -> CheckResult:
     """If two logs have an entry with the same index and term, they are identical up to that entry. Nodes follow the
@@ -53,7 +53,7 @@ def log_matching(run: Run) -> CheckResult:
     hint="Was the request committed when the node replied? What happens if a request appears in the log twice, or if "
     "another leader overwrites it?",
     needs=("Store",),
-    stages=(STORE_TAKEOVER, STORE_LEADER, *STORE_CLUSTERS),
+    stages=(STORE_TAKEOVER, STORE_REPEATS, STORE_LEADER, *STORE_CLUSTERS),
 )
 def linearizability(run: Run) -> CheckResult:
     """Each request is executed exactly once, no matter how often it is sent, at a single instant between its first
@@ -71,7 +71,7 @@ def linearizability(run: Run) -> CheckResult:
     hint="Is there a leader? If so, which entry is not committed yet, and what is the leader waiting for? Does a retry "
     "get a Reply too?",
     needs=("Store",),
-    stages=(STORE_TAKEOVER, *STORE_CLUSTERS),
+    stages=(STORE_TAKEOVER, STORE_REPEATS, *STORE_CLUSTERS),
     liveness=True,
     trace_filter=requests_and_faults,
 )
