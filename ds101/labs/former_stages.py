@@ -96,12 +96,14 @@ _LAB08: dict[str, Former] = {
         "a server that is away": _FOUR_SHARDS,
         "crashes inside moves": _FOUR_SHARDS,
     },
+    "ShardServer, interrupted exchanges": {"ShardServer, long outages": {}},
     "ShardServer, processes": {"five processes": _REAL_SHARDS},
     "Bank, mixed faults": {
         "transfers": _SIX_SHARDS,
         "transfers without the first server": _FOUR_SHARDS,
         "crashes inside transfers": _FOUR_SHARDS,
     },
+    "Bank, interrupted exchanges": {"Bank, long outages": {}},
     "Bank, processes": {"five processes, transfers": _REAL_SHARDS},
 }
 

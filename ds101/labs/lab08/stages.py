@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
+from ds101.labs.lab08.analysis import situations
 from ds101.labs.lab08.given import CONTROLLER
 from ds101.labs.lab08.harness.nodes import ScriptedController
 from ds101.labs.lab08.scenarios import systems
@@ -55,22 +56,27 @@ MIGRATION_STAGES = (
     _server.simulation("unreliable links", _updates(systems.unreliable_links, 45)),
     _server.simulation("crash points", _updates(systems.crash_points, 70, crash_share=0.8)),
     _server.simulation("mixed faults", _updates(systems.mixed_faults, 50, crash_share=0.15)),
-    _server.simulation("long outages", _updates(systems.long_outages, 10)),
-    _server.simulation("interrupted exchanges", _interruptions(8, transactions=False)),
+    _server.simulation(
+        "interrupted exchanges", _interruptions(16, transactions=False), aim=situations.INTERRUPTED_EXCHANGE
+    ),
     _server.processes(FullTrials(partial(systems.for_processes, transactions=False))),
 )
 
 _bank = _builder("Bank")
 TRANSACTION_STAGES = (
     _bank.simulation("unreliable links", _transfers(systems.unreliable_links, 35)),
-    _bank.simulation("lost decisions", _transfers(systems.lost_decisions, 12)),
+    _bank.simulation("equal transfers", _transfers(partial(systems.unreliable_links, repeats=True), 8)),
+    _bank.simulation("lost decisions", _transfers(systems.lost_decisions, 10), aim=situations.TRANSFER_DESPITE_LOSS),
     _bank.simulation("crash points", _transfers(systems.crash_points, 75, crash_share=0.8)),
-    _bank.simulation("long outages", _transfers(systems.long_outages, 13)),
     _bank.simulation("mixed faults", _transfers(systems.mixed_faults, 40, crash_share=0.15)),
     replace(
-        _bank.simulation("a retired server", _transfers(systems.retirement, 8)),
+        _bank.simulation(
+            "a retired server", _transfers(systems.retirement, 8), aim=situations.TRANSFER_AFTER_RETIREMENT
+        ),
         shrinking=ShrinkRules(is_legal=systems.keeps_handover),
     ),
-    _bank.simulation("interrupted exchanges", _interruptions(18, transactions=True)),
+    _bank.simulation(
+        "interrupted exchanges", _interruptions(22, transactions=True), aim=situations.INTERRUPTED_EXCHANGE
+    ),
     _bank.processes(FullTrials(partial(systems.for_processes, transactions=True))),
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from ds101.labs.lab09.analysis.situations import OVERTAKEN_WRITE
 from ds101.labs.lab09.given import VIEW_SERVICE
 from ds101.labs.lab09.harness.gateway import GATEWAY, Gateway
 from ds101.labs.lab09.harness.view_service import ViewService
@@ -12,6 +13,7 @@ from ds101.labs.lab09.scenarios.systems import (
     failures,
     for_processes,
     late_requests,
+    repeated_values,
     single_server,
     view_changes,
 )
@@ -35,9 +37,14 @@ def _builder(part: str) -> StageBuilder:
     return StageBuilder(part, nodes, slack=PERIOD, display_format="simulated {}")
 
 
+def _repeated_values(backups: str, count: int) -> TrialGenerator:
+    return TrialGenerator(partial(repeated_values, backups=backups), count, head_start_share=0.6)
+
+
 _store = _builder("Store")
 STORE_STAGES = (
     _store.simulation("faults", TrialGenerator(single_server, 20, CRASH_SHARE)),
+    _store.simulation("repeated values", _repeated_values("never", 16)),
     _store.processes(FullTrials(partial(for_processes, backups="never"))),
 )
 
@@ -45,7 +52,10 @@ _replica = _builder("Replica")
 REPLICA_STAGES = (
     _replica.simulation("view changes", TrialGenerator(partial(view_changes, backups="first"), 60, CRASH_SHARE)),
     _replica.simulation("faults", TrialGenerator(partial(failures, backups="first"), 25, CRASH_SHARE)),
-    _replica.simulation("late requests", TrialGenerator(partial(late_requests, backups="first"), 8)),
+    _replica.simulation(
+        "late requests", TrialGenerator(partial(late_requests, backups="first"), 8), aim=OVERTAKEN_WRITE
+    ),
+    _replica.simulation("repeated values", _repeated_values("first", 10)),
     _replica.processes(FullTrials(partial(for_processes, backups="first"))),
 )
 
@@ -53,6 +63,8 @@ _recovering = _builder("RecoveringReplica")
 RECOVERY_STAGES = (
     _recovering.simulation("view changes", TrialGenerator(partial(view_changes, backups="always"), 130, CRASH_SHARE)),
     _recovering.simulation("faults", TrialGenerator(partial(failures, backups="always"), 40, CRASH_SHARE)),
-    _recovering.simulation("late requests", TrialGenerator(partial(late_requests, backups="always"), 14)),
+    _recovering.simulation(
+        "late requests", TrialGenerator(partial(late_requests, backups="always"), 14), aim=OVERTAKEN_WRITE
+    ),
     _recovering.processes(FullTrials(partial(for_processes, backups="always"))),
 )

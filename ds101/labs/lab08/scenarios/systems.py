@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from itertools import permutations
 from random import Random
 
 from ds101.history import Call
@@ -37,7 +35,6 @@ from ds101.trials.fault_types import (
     REORDERING,
     STALE_MESSAGES,
     UNRELIABLE_LINKS,
-    FaultType,
     Window,
     link_fault,
     message_loss,
@@ -49,6 +46,7 @@ from ds101.world.faults import ANY, ANY_NODE
 
 DEADLINE = 20  # The number of retry intervals within which migrations and transactions must finish.
 OPERATOR = "operator"
+PAYERS = [f"payer{number}" for number in range(1, 7)]  # The clients of `lost_decisions`, which take turns.
 REAL_INTERVAL = 0.05  # seconds
 SERVER_NAMES = [name for name in node_names(14) if name != CONTROLLER]
 ALL_LINKS = tuple(kind.between((ANY, ANY)) for kind in (LOSS, DUPLICATION, REORDERING))  # This includes the clients'.
@@ -141,12 +139,14 @@ def crash_points(random: Random, *, transactions: bool) -> System:
     return replace(system, max_operations=6, faults=[LOSS], max_outage=4, crashable=workload.servers)
 
 
-def unreliable_links(random: Random, *, transactions: bool) -> System:
-    """A busy store whose servers constantly lose messages and receive old ones."""
+def unreliable_links(random: Random, *, transactions: bool, repeats: bool = False) -> System:
+    """A busy store whose servers constantly lose messages and receive old ones. All transfers may be equal."""
     shards = random.choice((3, 5, 5) if transactions else (1, 2, 2))
     settings = _draw_settings(random, servers=random.choice((2, 2, 2, 3)), SHARDS=shards, OPENING_BALANCE=250)
     workload = Workload(random, settings, transactions=transactions)
     system = _store(random, workload)
+    if repeats:
+        system = replace(system, operations=[workload.same_transfer])
     pair = ("n1", "n2")
     if len(workload.servers) > 2 or random.random() < CONTROLLER_LINKS_CHANCE:
         pair = (ANY_NODE, ANY_NODE)
@@ -156,26 +156,24 @@ def unreliable_links(random: Random, *, transactions: bool) -> System:
 
 
 def lost_decisions(random: Random, *, transactions: bool) -> System:
-    """A client that continues at once after a transfer, one of whose decisions is lost in each direction.
+    """Clients that continue at once after a transfer, while the link between the servers loses messages.
 
-    If the client got its reply too early, its next request replaces the result that a locked shard still needs.
+    If a client got its reply too early, its next request replaces the result that a locked shard still needs. The
+    losses are random, because designs differ in which message carries a decision and when it is sent.
     """
-    settings = _draw_settings(random, servers=2, SHARDS=5, OPENING_BALANCE=250)
+    settings = _draw_settings(random, servers=2, SHARDS=4, OPENING_BALANCE=250)
     workload = Workload(random, settings, transactions=transactions)
     system = _store(random, workload)
     start = 5 * system.unit  # The shards have usually reached their first owners by now.
-    losses: list[FaultEvent] = []
-    for sender, receiver in permutations(workload.servers):
-        drop = Decided.__name__, sender, receiver, 1
-        losses += begin_and_end(start, DEADLINE * system.unit, "drop", *drop, number=len(losses))
+    end = start + DEADLINE * system.unit
+    loss = begin_and_end(start, end, "one link", *workload.servers, ("loss", 0.3))
+    calls = [call for payer in PAYERS for call in workload.transfer_and_reads(payer)]
+    calls[0] = replace(calls[0], after=start)
     return replace(
         system,
-        operations=[workload.transfer_and_reads],
-        timeout=3 * system.unit,
-        max_clients=1,
-        max_operations=1,
-        warm_up=start,
-        fixed_faults=losses,
+        operations=(),
+        fixed_workload={**system.fixed_workload, "payers": calls},
+        fixed_faults=list(loss),
     )
 
 
@@ -204,34 +202,6 @@ def mixed_faults(random: Random, *, transactions: bool) -> System:
     )
 
 
-def long_outages(random: Random, *, transactions: bool) -> System:
-    """A small store with one outage that outlasts any likely timeout. It begins in the middle of a transfer, if any."""
-    settings = _draw_settings(random, servers=2, SHARDS=2, OPENING_BALANCE=100)
-    workload = Workload(random, settings, transactions=transactions)
-    system = _store(random, workload)
-    start = 4.3 * system.unit  # The time at which the transfer is requested.
-    hop = system.unit / 20  # The delay of every message.
-
-    def outage(random: Random, _: Sequence[str], window: Window) -> Iterable[FaultEvent]:
-        begin = window.begin
-        if transactions:
-            begin = round(start + hop * random.uniform(2, 4), 6)
-        end = round(begin + random.choice((70, 130, 260)) * window.unit, 6)
-        kind = random.choice((PARTITION, ONE_WAY_PARTITION))
-        return kind.events(random, workload.servers, Window(begin, end, window.unit))
-
-    clients = dict(system.fixed_workload)
-    if transactions:
-        clients["payer"] = workload.transfer_at(start)
-    return replace(
-        system,
-        faults=[FaultType(outage)],
-        warm_up=5 * system.unit,
-        fixed_workload=clients,
-        latency=(hop, hop),
-    )
-
-
 def interruptions(random: Random, *, transactions: bool) -> System:
     """A small store whose only fault is a long outage, which the generator begins at a message of an earlier run."""
     shards = 3 if transactions else random.choice((1, 2))
@@ -248,7 +218,7 @@ def interruptions(random: Random, *, transactions: bool) -> System:
         max_operations=4,
         faults=[kind.among(*workload.servers) for kind in kinds],
         max_faults=0,
-        max_outage=180,
+        max_outage=260,
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import cached_property
 from itertools import chain, count
 from random import Random
 from typing import Any
@@ -50,6 +51,8 @@ class Workload:
         self.servers = random.sample(servers, len(servers))
         self._accounts = _accounts_by_shard(random, settings["SHARDS"])
         self.shards = self._draw_shards()
+        # This timeout suffices for a design that advances by only one shard per retry interval.
+        self._transaction_timeout = (8 + 2 * len(self.shards)) * self._interval
         self._used_accounts = [account for shard in self.shards for account in self._accounts[shard]]
         self._has_deposits = not transactions or not self._opening or random.random() < DEPOSITS_CHANCE
         self._guests = self._draw_guests()
@@ -112,16 +115,27 @@ class Workload:
 
     def wide_transfer(self, turn: Turn) -> list[Call]:
         """Change the first account of every shard by a small amount, so that any partial transfer is visible."""
+        return self._to_each_server(Update(turn.client, NEXT, self._wide_amounts()))
+
+    def same_transfer(self, turn: Turn) -> list[Call]:
+        """Make a wide transfer that differs from the others of this trial only in its client and its number."""
+        return self._to_each_server(Update(turn.client, NEXT, self._repeated_amounts))
+
+    @cached_property
+    def _repeated_amounts(self) -> dict[str, int]:
+        return self._wide_amounts()
+
+    def _wide_amounts(self) -> dict[str, int]:
         payer, *payees = self._random.sample([self._accounts[shard][0] for shard in self.shards], len(self.shards))
         amounts = {payee: self._random.randint(1, 9) for payee in payees}
         amounts[payer] = -sum(amounts.values())
-        return self._to_each_server(Update(turn.client, NEXT, amounts))
+        return amounts
 
-    def transfer_and_reads(self, turn: Turn) -> list[Call]:
+    def transfer_and_reads(self, client: str) -> list[Call]:
         """Make a wide transfer, and then read its accounts one at a time, so that each shard sees a newer request."""
-        calls = self.wide_transfer(turn)
+        calls = self._to_each_server(Update(client, NEXT, self._wide_amounts()), self._transaction_timeout)
         for shard in sorted(self.shards, reverse=self._random.random() < DESCENDING_READS_CHANCE):
-            calls += self._to_each_server(Update(turn.client, NEXT, {self._accounts[shard][0]: 0}))
+            calls += self._to_each_server(Update(client, NEXT, {self._accounts[shard][0]: 0}), self._interval / 2)
         return calls
 
     def read(self, turn: Turn) -> list[Call]:
@@ -160,11 +174,6 @@ class Workload:
     def early_guests(self) -> list[Call]:
         """Put entries into the deduplication tables before the first migration."""
         return [Call(FIRST, request, self._interval) for request in self._guests[:-1]]
-
-    def transfer_at(self, at: Seconds) -> list[Call]:
-        """Make one transfer between the first two shards, at the server that initially gets the first."""
-        payer, payee = (self._accounts[shard][0] for shard in self.shards[:2])
-        return [Call(self.servers[0], Update("payer", 1, {payer: -7, payee: 7}), self._interval, at)]
 
     def crowd(self) -> list[Call]:
         """Fill a deduplication table with dozens of clients, which read once and never return."""
@@ -219,14 +228,12 @@ class Workload:
         return calls
 
     def _transaction_audit(self) -> list[Call]:
-        # This timeout suffices for a design that advances by only one shard per retry interval.
-        timeout = (8 + 2 * len(self.shards)) * self._interval
         first_read = Update(AUDITOR, 1, dict.fromkeys(self._used_accounts, 0))
         last_read = Update(f"{AUDITOR}r", 1, dict.fromkeys(self._used_accounts, 0))
         calls = []
         for request in (first_read, *self._guests, last_read):
             for _ in range(AUDIT_ROUNDS):
-                calls += self._to_each_server(request, timeout)
+                calls += self._to_each_server(request, self._transaction_timeout)
         return calls
 
 
