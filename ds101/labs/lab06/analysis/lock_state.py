@@ -25,7 +25,7 @@ class LockModel(NodeModel):
 
     def __init__(self, run: Run) -> None:
         super().__init__(run, LOCK)
-        self.margin = (1 + TOLERANCE) * self.renewal
+        self.margin: Seconds = (1 + TOLERANCE) * self.renewal
         self.holder, self.token, self.highest_token, self.turns = "", 0, 0, 0
         self.granted_at = self.reserved_until = self.free_from = 0.0
         self.recovered_at = self.resumed_at = self.retried_at = 0.0
