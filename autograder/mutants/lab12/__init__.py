@@ -16,6 +16,7 @@ QUORUM, ONE_LEADER = "a majority first", "one leader a term"
 TIMEOUT, STABILITY, COMPLEXITY = "elections when due", "a leader that stays", "little talk"
 
 mutant = partial(listed, "lab12")
+free_running = partial(mutant, design="alternative_3")
 
 LOAD = 'self.term, self.voted_for = self.storage.get("vote", (self.FIRST_TERM, None))'
 STORE = '        self.storage["vote"] = (term, voted_for)\n'
@@ -42,6 +43,9 @@ FOLLOW = """\
             self.await_leader()
         self.send"""
 SEE_REPLY = "        self.see(reply.term)\n"
+# These lines are in the design with a free-running timer.
+SAVE_OWN_VOTE = "            self.save_ballot(self.term + 1, self.id)\n"
+OBSERVE_HEARTBEAT = "        self.observe(heartbeat.term)\n"
 
 MUTANTS = [
     # Granting votes
@@ -274,6 +278,30 @@ MUTANTS = [
     ),
     mutant(
         "votes only for n4: it stores no vote", {ELIGIBLE: 'candidate == "n4"', STORE: ""}, GRANTING, LOG_COMPARISON
+    ),
+    # The bugs that are hardest to find, in the design with a free-running timer
+    free_running(
+        "own vote not stored (free-running timer): a candidate that restarts also votes for a rival",
+        {SAVE_OWN_VOTE: SAVE_OWN_VOTE.replace("self.id", "None") + "            self.choice = self.id\n"},
+        ONE_VOTE,
+    ),
+    free_running(
+        "does not store a heartbeat's term (free-running timer): after a crash, it returns to a term that it has left",
+        {
+            OBSERVE_HEARTBEAT: "        if heartbeat.term > self.term:\n"
+            "            self.term, self.choice, self.is_leader = heartbeat.term, None, False\n"
+        },
+        MONOTONICITY,
+    ),
+    free_running(
+        "yields to a stale heartbeat (free-running timer): a candidate gives up an election that it could win",
+        {OBSERVE_HEARTBEAT: f"{OBSERVE_HEARTBEAT}        self.supporters = set()\n"},
+        STABILITY,
+    ),
+    free_running(
+        "stale heartbeats skip a tick (free-running timer): a former leader keeps it from starting an election",
+        {OBSERVE_HEARTBEAT: f"{OBSERVE_HEARTBEAT}        self.skips_tick = True\n"},
+        TIMEOUT,
     ),
 ]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from ds101.explorer import View
+from ds101.labs.lab12.analysis.situations import RESTART_IN_NEW_TERM, RIVAL_CANDIDATES
 from ds101.labs.lab12.given import HeartbeatReply, RequestVote
 from ds101.labs.lab12.harness.nodes import among_peers, whole_cluster
 from ds101.labs.lab12.scenarios.systems import (
@@ -14,6 +15,7 @@ from ds101.labs.lab12.scenarios.systems import (
     recovery,
     restarts_in_new_terms,
     smaller_actions,
+    whole_node,
 )
 from ds101.labs.specification import Stage
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
@@ -28,10 +30,11 @@ SHRINKING = ShrinkRules(min_nodes=3, simpler=smaller_actions)
 
 
 def _alone(part: str, count: int) -> SimulationStage:
+    system = whole_node if part == "Raft" else partial(one_node, part)
     return SimulationStage(
         f"{part} among peers",
         configured(among_peers),
-        TrialGenerator(partial(one_node, part), count, crash_share=0.2),
+        TrialGenerator(system, count, crash_share=0.2),
         display_name="simulation, one node among test peers",
         shrinking=SHRINKING,
     )
@@ -80,6 +83,7 @@ NEW_TERMS = SimulationStage(
     TrialGenerator(restarts_in_new_terms, 10),
     display_name="simulation, restarts in new terms",
     shrinking=SHRINKING,
+    aim=RESTART_IN_NEW_TERM,
 )
 CONTESTED = SimulationStage(
     "contested elections",
@@ -87,6 +91,7 @@ CONTESTED = SimulationStage(
     TrialGenerator(contested_elections, 12),
     display_name="simulation, slow links",
     shrinking=SHRINKING,
+    aim=RIVAL_CANDIDATES,
 )
 RECOVERY = SimulationStage(
     "recovery",

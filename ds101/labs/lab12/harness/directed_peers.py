@@ -54,6 +54,7 @@ class DirectedPeer(HarnessPeer):
     PART = "Raft"  # The parts before `Raft` need not handle heartbeat replies or learn a term from a `Vote`.
     BALLOTS: tuple[tuple[str, ...], ...] = ()  # For a cycle of terms, the candidate that each test peer votes for.
     LATE_SHARE = 0.0  # The probability that a vote is delayed, and the probability that a heartbeat gets no reply.
+    VOTE_DELAY = 0.0  # If this is not zero, every vote takes this many seconds, so that elections last longer.
 
     def start(self) -> None:
         self.peer_term = self.FIRST_TERM
@@ -66,12 +67,7 @@ class DirectedPeer(HarnessPeer):
         self.requested_terms.append(request.term)
         if self._is_current(request.term):
             kind = GRANT if self._ballots(request.term)[self.id] == candidate else REFUSAL
-            is_late = self.random.random() < self.LATE_SHARE
-            if is_late:
-                delay = self.ELECTION_TIMEOUT[1] * self.random.choice((0.1, 0.5, 1, 3))
-                self.set_timer(PeerSendDue(kind, request.term, 1), after=(0, delay))
-            if not is_late or self.random.random() < 0.5:
-                self._send(kind, request.term, 1)
+            self._vote(kind, request.term)
         self._release(REQUEST)
 
     def follow(self, heartbeat: Heartbeat, leader: str) -> None:
@@ -98,6 +94,18 @@ class DirectedPeer(HarnessPeer):
     @on(PeerSendDue)
     def send_later(self, due: PeerSendDue) -> None:
         self._send(due.kind, due.term, due.copies)
+
+    def _vote(self, kind: str, term: int) -> None:
+        """Send a vote now, later, or both."""
+        if self.VOTE_DELAY:
+            self.set_timer(PeerSendDue(kind, term, 1), after=self.VOTE_DELAY)
+            return
+        is_late = self.random.random() < self.LATE_SHARE
+        if is_late:
+            delay = self.ELECTION_TIMEOUT[1] * self.random.choice((0.1, 0.5, 1, 3))
+            self.set_timer(PeerSendDue(kind, term, 1), after=(0, delay))
+        if not is_late or self.random.random() < 0.5:
+            self._send(kind, term, 1)
 
     def _release(self, trigger: str) -> None:
         """Execute the oldest action that waits for this kind of message from the student's node."""

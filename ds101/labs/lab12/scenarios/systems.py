@@ -35,7 +35,7 @@ KINDS = {
 USUAL_SUBJECTS = {"Voter": ("n3",), "Candidate": ("n1",), "Raft": ("n1", "n2")}
 OFFSETS = {
     REQUEST: (0, 0, 0, 1, 1, -1),
-    HEARTBEAT: (0, 0, 1, -1),
+    HEARTBEAT: (0, 0, 1, -1, -1),
     GRANT: (0, -1, -1, -2),
     REFUSAL: (0, 1, 1, -1),
     REPLY: (0, 1, 1, -1),
@@ -46,6 +46,7 @@ PERSISTENT_COPIES = 10  # This many copies of a message span more than twice the
 ANY_SUBJECT_CHANCE = 0.35  # The student's node is chosen from all nodes instead of `USUAL_SUBJECTS`.
 PEER_WIN_CHANCE = 0.35  # One of the peers wins a term. This applies only to `Raft`, the part that gets heartbeats.
 LARGE_OFFSET_CHANCE = 0.1  # A message's term is far from the highest one so far.
+SLOW_VOTES_CHANCE = 0.4  # Every election of `Raft` lasts almost a minimum timeout, so other messages arrive during it.
 
 
 def _timing(random: Random) -> Settings:
@@ -118,7 +119,8 @@ class _PeerBehavior:
 
     def _action(self, kind: str, offset: int, trigger: str = "") -> PeerAction:
         random = self.random
-        copies = PERSISTENT_COPIES if random.random() < self.repeat_chance else 1
+        is_stale_heartbeat = kind == HEARTBEAT and offset < 0  # A former leader that is cut off keeps sending these.
+        copies = PERSISTENT_COPIES if is_stale_heartbeat or random.random() < self.repeat_chance else 1
         rival_copies = 0
         if random.random() < self.contest_chance:
             rival_copies = 1 if self.part == "Voter" else random.choice((1, 4))
@@ -193,6 +195,32 @@ def one_node(part: str, random: Random) -> System:
         settle=final_timeouts * longest,
         audit={"audit": audit} if is_voter else {},
         latency=(shortest / 200, shortest / 60),
+    )
+
+
+def whole_node(random: Random) -> System:
+    """`Raft` among directed peers, with two situations that are too brief for random times to hit them.
+
+    An election may last long. The node may also restart instantly, after which the candidates of its term ask for its
+    vote, before it has had time to move to another term.
+    """
+    system = one_node("Raft", random)
+    subject, (director,) = system.settings["SUBJECT"], system.servers
+    shortest, longest = system.settings["ELECTION_TIMEOUT"]
+    calls: list[Call] = []
+    crashes: list[FaultEvent] = []
+    at = 0.0
+    for number in range(random.randint(0, 2)):
+        at = round(at + random.uniform(1, 2) * longest, 6)
+        crashes += begin_and_end(at, round(at + shortest / 100, 6), "crash", subject, number=number)
+        action = PeerAction(REQUEST, 0, "", _any_sender(random), copies=1, rival_copies=1)
+        calls.append(TimedCall(director, action, shortest, at=at))
+    vote_delay = round(0.85 * shortest, 6) if random.random() < SLOW_VOTES_CHANCE else 0.0
+    return replace(
+        system,
+        settings={**system.settings, "VOTE_DELAY": vote_delay},
+        fixed_workload={"audit": calls} if calls else {},
+        fixed_faults=crashes,
     )
 
 
