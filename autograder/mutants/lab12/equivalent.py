@@ -6,6 +6,7 @@ ORDER = "Both statements run before the handler sends anything."
 NO_VOTES = "A node gets votes only in a term in which it was a candidate, and only one node gets a majority."
 OPTIONAL_REPLY = "A stale leader also learns the higher term from that term's candidates and leader."
 EXTRA_HEARTBEAT = "A late vote only makes the leader send an extra heartbeat."
+REPEATED_VOTE = "The reply carries the current term, in which the candidate does have this vote."
 
 EQUIVALENT = {
     "reference": {
@@ -33,11 +34,23 @@ EQUIVALENT = {
         "Raft.follow: without `self.supporters = set()`": NO_VOTES,
         "Raft.follow: without `self.send(leader, HeartbeatReply(self.ballot.term))`": OPTIONAL_REPLY,
         "Elector.vote: `self.ballot.candidate == candidate` for `is_current and self.ballot.candidate == candidate`": (
-            "The reply carries the current term, in which the candidate does have this vote."
+            REPEATED_VOTE
         ),
         "Candidate.count: `not self.observe_term(vote.term) or not vote.granted` for "
         "`not self.observe_term(vote.term) or not vote.granted or (not self.supporters)`": NO_VOTES,
         "Candidate.count: `len(self.supporters) > others` for "
         "`len(self.supporters) > others and (not self.is_leader)`": (EXTRA_HEARTBEAT),
+    },
+    "alternative 3": {
+        "Voter.start: `True` for `False` (2)": "The first election still begins within twice the maximum timeout.",
+        "Voter.save_ballot: `self.storage['ballot'] = (term, choice)` one step later": ORDER,
+        "Voter.observe: without `self.supporters = set()`": NO_VOTES,
+        "Voter.answer_candidate: `self.choice == candidate` for "
+        "`is_eligible and self.choice == candidate`": REPEATED_VOTE,
+        "Candidate.tally: `vote.granted and vote.term == self.term` for "
+        "`self.supporters and vote.granted and (vote.term == self.term)`": NO_VOTES,
+        "Candidate.tally: without `self.supporters = set()`": EXTRA_HEARTBEAT,
+        "Raft.answer_leader: without `self.supporters = set()`": NO_VOTES,
+        "Raft.answer_leader: without `self.send(leader, HeartbeatReply(self.term))`": OPTIONAL_REPLY,
     },
 }

@@ -114,4 +114,37 @@ EQUIVALENT = {  # By solution.
         "CompactStore.install_snapshot: `message.last_included_index >= self.committed` for "
         "`message.last_included_index > self.committed`": IDEMPOTENT,
     },
+    "alternative 3": {
+        "Follower.start: `1` for `0`": TERMS_INCREASE,
+        "Follower.start: `True` for `False` (2)": "The first election begins one timeout later.",
+        "Follower.save_ballot: `self.storage['ballot'] = (term, choice)` one step later": SAME_HANDLER,
+        "Follower.save_journal: `self.storage['journal'] = journal` one step later": SAME_HANDLER,
+        "Follower.observe: without `self.supporters = set()`": NOT_LEADER,
+        "Follower.accepts_leader: without `self.supporters = set()`": NOT_LEADER,
+        "Follower.reject: `AppendReply(self.term, type(False)(), self.journal.last_index)` for "
+        "`AppendReply(self.term, False, self.journal.last_index)`": NO_EFFECT,
+        "Follower.answer_candidate: without `self.skips_tick = True`": EXTRA_ELECTION,
+        "Follower.answer_candidate: `False` for `True`": EXTRA_ELECTION,
+        "Follower.answer_candidate: `self.choice == candidate` for "
+        "`is_eligible and self.choice == candidate`": "The node only repeats its vote.",
+        "Follower.answer_leader: `previous <= self.journal.start` for "
+        "`previous < self.journal.start`": SNAPSHOT_IS_COMMITTED,
+        "Follower.answer_leader: `index >= self.journal.start` for `index > self.journal.start`": SNAPSHOT_IS_COMMITTED,
+        "Leader.tick: `2` for `1`": TERMS_INCREASE,
+        "Leader.tally: `vote.granted and vote.term == self.term` for "
+        "`self.supporters and vote.granted and (vote.term == self.term)`": LEADS_AGAIN,
+        "Leader.take_office: without `self.supporters = set()`": LEADS_AGAIN,
+        "Leader.take_office: `Cursor(type(self.journal.last_index)(), 0)` for "
+        "`Cursor(self.journal.last_index, 0)`": "A new leader sends its whole log or its snapshot at first.",
+        "Leader.take_office: `Cursor(self.journal.last_index, type(0)())` for "
+        "`Cursor(self.journal.last_index, 0)`": NO_EFFECT,
+        "Leader.track: `2` for `1`": EXTRA_STEP,
+        "Leader.submit: without `self.update_all()`": NEXT_HEARTBEAT,
+        "CompactStore.advance: `self.commit_index - self.journal.start >= self.MOST_ENTRIES` for "
+        "`self.commit_index - self.journal.start > self.MOST_ENTRIES`": SNAPSHOT_TIMING,
+        "CompactStore.advance: `self.commit_index + self.journal.start` for "
+        "`self.commit_index - self.journal.start`": SNAPSHOT_TIMING,
+        "CompactStore.install: without `self.reject(leader)`": "A follower may ignore a snapshot from an earlier term.",
+        "CompactStore.install: `index >= self.commit_index` for `index > self.commit_index`": IDEMPOTENT,
+    },
 }
