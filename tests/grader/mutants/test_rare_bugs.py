@@ -13,9 +13,12 @@ for_each_bug = pytest.mark.parametrize(
     ("lab", "name", "stage_name"),
     [
         ("lab03", "one-hour limit", "AdaptiveDetector, long silences"),
+        ("lab03", "hundred-round limit", "AdaptiveDetector, long silences"),
         ("lab06", "late refusal ends lease", "Holder, late refusals"),
         ("lab08", "early reply", "Bank, lost decisions"),
         ("lab10", "operation numbers reused", "ConsistentStore, late replies"),
+        ("lab10", "stamps not compared", "ConsistentStore, repeated values"),
+        ("lab11", "tags without a separator", "Basket, similar names"),
         ("lab12", "does not store a heartbeat's term", "Raft in new terms"),
         ("lab13", "installs in two writes", "CompactStore, interrupted snapshots"),
     ],

@@ -38,7 +38,7 @@ def _has_late_reply(run: Run) -> bool:
 def _has_different_majorities(run: Run) -> bool:
     partitions = [event for event in run.trace if event.kind == "partition"]
     served = [operation for operation in run.history if isinstance(operation.reply, Done | Value)]
-    sides = set()
+    sides: set[str] = set()
     for operation in served:
         earlier = [partition for partition in partitions if partition.at <= operation.began]
         sides.update(str(partition.body) for partition in earlier[-1:])
