@@ -21,6 +21,7 @@ KINDS = (
 OUTCOMES = ("ok", "fail", "info")  # The kinds of event that end an operation.
 TRIGGERS = ("start", "restart", "deliver", "fire")  # The kinds of event that make a node run a handler.
 RECONSTRUCTED = "reconstructed"  # The detail of a send that was inferred from its delivery, because the sender crashed.
+LATE = "late"  # The detail of a "fire" event whose timer a simulation has postponed.
 NOT_KEPT = "(not kept)"  # In a cluster, this key replaces the fields in the body of a long message.
 MAX_LISTED = 60  # The most names that an error message lists in full.
 

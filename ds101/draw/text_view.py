@@ -15,7 +15,7 @@ from ds101.draw.notes import describe_event, format_cause, format_skew, format_w
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item, bounded, select
 from ds101.draw.text_format import call_text, counted, duration, plain, truncate
-from ds101.event import Event, Events
+from ds101.event import LATE, Event, Events
 from ds101.gc_pause import gc_paused
 
 MAX_LINES = 60
@@ -179,9 +179,9 @@ def _step_lines(step: Step, shown: set[int], model: DiagramModel) -> Iterator[Li
         yield Line("", f"{'✗ ' if head.kind == 'partition' else ''}{format_world_event(step)}", head.at, kind=head.kind)
     for event in step.events if lane else ():
         if event.kind == "fire":
-            yield Line(
-                lane, f"timer {call_text(event.type, event.body).removesuffix('()')} fires", event.at, kind="fire"
-            )
+            timer = call_text(event.type, event.body).removesuffix("()")
+            verb = "fires late" if event.detail == LATE else "fires"
+            yield Line(lane, f"timer {timer} {verb}", event.at, kind="fire")
         elif event.kind in OWN_LINE or (event.kind in ("send", "invoke") and describe_event(event, step)):
             yield Line(lane, _describe_local_event(event, step), event.at, kind=event.kind)
     receivers: dict[tuple[str, str, str, bool], list[str]] = {}  # Identical undelivered messages share a line.

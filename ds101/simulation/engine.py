@@ -26,6 +26,7 @@ from ds101.simulation.event_queue import FOREVER, ZeroDelayLoop
 from ds101.simulation.journal import Input, Journal, Position, Request
 from ds101.simulation.simulated_network import SimulatedNetwork
 from ds101.simulation.simulated_node import SimulatedNode
+from ds101.simulation.stale_messages import OldMessage
 from ds101.simulation.stdout_prefix import prefixed
 from ds101.trace import Trace
 from ds101.units import Seconds
@@ -221,6 +222,26 @@ class SimulatedEngine:
     def resume(self, node: str) -> None:
         self.network.note("resume", node)
         self._machine(node).resume()
+
+    @journaled("postpone_timers")
+    def postpone_timers(self, node: str) -> None:
+        self._machine(node).postpone_timers()
+
+    @journaled("release_timers")
+    def release_timers(self, node: str) -> None:
+        self._machine(node).release_timers()
+
+    @journaled("redeliver")
+    def redeliver(self, message: str) -> None:
+        """See `Simulation.redeliver`."""
+        digits = message.removeprefix("e")
+        index = int(digits) - 1 - self.record.cut if digits.isdecimal() else -1
+        if 0 <= index < len(self.record.entries):
+            kind, _, _, clock, _, src, dst, type_name, body, _ = self.record.entries[index]
+            if kind == "send" and src in self.classes and dst in self.classes:
+                self.network.redeliver(OldMessage(src, dst, type_name, body, clock, int(digits)))
+                return
+        raise Mistake(f"{message!r} is not a message between two nodes. Pass the id of its send event in the trace.")
 
     @journaled("skew")
     def skew(self, node: str, offset: Seconds, rate: float) -> None:

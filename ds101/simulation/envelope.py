@@ -26,6 +26,10 @@ class Envelope(msgspec.Struct, eq=False, gc=False):
     number: int
 
 
+# Receives each message between nodes as it is sent, with the address whose message the sender is handling, if any.
+SendListener = Callable[[Envelope, str], None]
+
+
 class NodeNetwork(Protocol):
     """The part of a `SimulatedNetwork` that a `SimulatedNode` uses."""
 

@@ -17,11 +17,11 @@ from ds101.model.crashes import node_error
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import TypeRegistry, decode_body, fields_of
 from ds101.model.node import Node, handler_for
-from ds101.simulation.envelope import Envelope
+from ds101.simulation.envelope import Envelope, SendListener
 from ds101.simulation.event_buffer import EMPTY_BODY, EventBuffer
 from ds101.simulation.event_queue import EventQueue
 from ds101.simulation.simulated_node import SimulatedNode
-from ds101.simulation.stale_messages import StaleMessages
+from ds101.simulation.stale_messages import OldMessage, StaleMessages
 from ds101.trace import base_name
 from ds101.units import Seconds
 from ds101.world.effects import OutgoingMessage, no_handler
@@ -60,6 +60,7 @@ class SimulatedNetwork:
         self.watched: Names = ()  # The attributes whose changes are recorded.
         self.running_node = ""  # The node whose handler is running, if any.
         self.on_crash_point: Callable[[str], None] = lambda _: None  # Called with the name of the crashed node.
+        self.on_send: SendListener | None = None
         self._held: list[Envelope] = []  # Messages that were sent while a hold was active.
         self._held_on_arrival: list[Envelope] = []  # Messages in flight when a hold began.
         self._decoded: dict[tuple[type[Any], bytes, bool], Any] = {}
@@ -74,6 +75,8 @@ class SimulatedNetwork:
         envelope = Envelope(
             src, dst, message.type, message.body, clock, machine.incarnation if machine is not None else 0, number
         )
+        if self.on_send is not None and machine is not None and src in self.machines:
+            self.on_send(envelope, self.machines[src].sender)
         if machine is not None and not machine.alive:
             self._drop(envelope, f"{dst} is down")
             return
@@ -98,11 +101,18 @@ class SimulatedNetwork:
         """Schedule the old message that a new one triggers, if any, and return whether the new one is lost."""
         old, is_lost = self.stale.triggered_by(new.src, new.dst, new.type)
         if old is not None:
-            incarnation = self.machines[old.dst].incarnation
-            self.bytes_sent += len(old.body)
-            copy = Envelope(old.src, old.dst, old.type, old.body, old.clock, incarnation, old.number)
-            self.queue.at(self.queue.now + self.links.random.uniform(0, 2 * self.links.latency[1]), self._arrive, copy)
+            delay = self.links.random.uniform(0, 2 * self.links.latency[1])
+            self.queue.at(self.queue.now + delay, self._arrive, self._copy_of(old))
         return is_lost
+
+    def redeliver(self, old: OldMessage) -> None:
+        """Deliver a copy of an old message next. No network fault affects it, because it has passed them already."""
+        self.queue.at(self.queue.now, self._reach_node, self._copy_of(old))
+
+    def _copy_of(self, old: OldMessage) -> Envelope:
+        self.bytes_sent += len(old.body)
+        incarnation = self.machines[old.dst].incarnation
+        return Envelope(old.src, old.dst, old.type, old.body, old.clock, incarnation, old.number)
 
     def release(self) -> None:
         """Release the messages that are no longer held, in their original order."""
@@ -136,15 +146,19 @@ class SimulatedNetwork:
         return bool(copies)
 
     def _arrive(self, envelope: Envelope) -> None:
-        machine = self.machines.get(envelope.dst)
         route = self.links.route(envelope.src, envelope.dst) if self.links.faults else None
         if route is not None and route.cut:
             self._drop(envelope, "partition")
         elif route is not None and route.held:
             self._held_on_arrival.append(envelope)
-        elif machine is None:
+        elif envelope.dst not in self.machines:
             self._reply(envelope)
-        elif not machine.alive or machine.incarnation != envelope.incarnation:
+        else:
+            self._reach_node(envelope)
+
+    def _reach_node(self, envelope: Envelope) -> None:
+        machine = self.machines[envelope.dst]
+        if not machine.alive or machine.incarnation != envelope.incarnation:
             self._drop(envelope, f"{envelope.dst} crashed")
         elif machine.paused:
             machine.backlog.append((self._arrive, (envelope,)))

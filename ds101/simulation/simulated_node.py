@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from ds101.event import LATE
 from ds101.model.crashes import crash_of
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, attributes_of, handler_for, new_node, start_node
@@ -50,6 +51,8 @@ class SimulatedNode(LiveContext):
         self.message: Message | None = None  # The latest message, which a stub forwards without encoding it again.
         self.message_body = EMPTY_BODY
         self.keeps_messages_intact = hasattr(node_class, "__ds101_keeps_messages_intact__")
+        self._overdue: list[tuple[TimerKey, Seconds, int]] | None = None  # This is None unless timers are postponed.
+        self._released_at: Seconds = 0.0
         self._watcher = Watcher()
         self._probe = crash_probe.get()
         self._observer = step_observer.get()
@@ -129,6 +132,9 @@ class SimulatedNode(LiveContext):
         if self.paused:
             self.backlog.append((self._timer_due, (name, at, incarnation)))
             return
+        if self._overdue is not None:
+            self._overdue.append((name, at, incarnation))
+            return
         del self._alarms[name]
         armed = self.timers.get(name)
         if armed is None:
@@ -139,7 +145,8 @@ class SimulatedNode(LiveContext):
         if self.crash_points and self.trigger_crash_point(name.type, "before"):
             return
         del self.timers[name]
-        self.cause = self.record("fire", armed.cause, name.type, name.body)
+        detail = LATE if armed.at < self._released_at else ""
+        self.cause = self.record("fire", armed.cause, name.type, name.body, detail)
         self._run(name.type, self.handler(type(armed.timer)), armed.timer)
 
     def _set_alarm(self, name: TimerKey, at: Seconds) -> None:
@@ -213,6 +220,20 @@ class SimulatedNode(LiveContext):
         self.clock.skew(offset, rate)
         for name, armed in list(self.timers.items()) if self.alive else ():
             self._schedule(name, ArmedTimer(armed.timer, now + (armed.at - now) * before / rate, armed.cause))
+
+    def postpone_timers(self) -> None:
+        """Keep the timers from firing, also after a restart. The node still handles messages."""
+        if self._overdue is None:
+            self._overdue = []
+
+    def release_timers(self) -> None:
+        """Let the timers fire again, beginning with the overdue ones in their original order."""
+        if self._overdue is None:
+            return
+        overdue, self._overdue = self._overdue, None
+        self._released_at = self.network.queue.now
+        for alarm in overdue:
+            self.network.queue.at(self._released_at, self._timer_due, *alarm)
 
     def resume(self) -> None:
         """End a pause, and schedule the deferred actions in their original order."""

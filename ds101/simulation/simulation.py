@@ -163,3 +163,38 @@ class Simulation(World):
                 f"Message {message!r} is not in flight. It may have arrived or been lost already; check the trace, "
                 "and pass the id of its send event."
             )
+
+    def redeliver(self, message: str) -> None:
+        """Deliver another copy of a message between two nodes, as soon as the simulation runs.
+
+        The copy behaves like one that the network has delayed until now. It arrives even if the original was lost, if
+        the receiver has restarted since, or if a partition now separates the two nodes.
+
+        Args:
+            message: The id of the message's send event in the trace.
+
+        Raises:
+            Mistake: If the trace has no such message.
+        """
+        self._engine.check()
+        self._simulated.redeliver(str(message))
+
+    def postpone_timers(self, node: str) -> None:
+        """Keep a node's timers from firing until `release_timers`. Unlike a paused node, it still handles messages.
+
+        Its clock is not affected, and the postponement continues after a restart.
+
+        Args:
+            node: The name of the node.
+        """
+        self._condition(node)
+        self._simulated.postpone_timers(node)
+
+    def release_timers(self, node: str) -> None:
+        """Let a node's timers fire again. The overdue ones fire as soon as the simulation runs.
+
+        Args:
+            node: The name of the node.
+        """
+        self._condition(node)
+        self._simulated.release_timers(node)

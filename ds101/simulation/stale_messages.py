@@ -1,4 +1,4 @@
-"""Redelivery of old messages in a simulation, for the `StaleLink` fault.
+"""An index of old messages in a simulation, and their redelivery by the `StaleLink` fault.
 
 An old message does the most damage when it resembles a current one. Redelivery is therefore triggered by new traffic:
 a node that sends a request may receive an old reply, and a node that is sent something may first receive something
@@ -45,12 +45,17 @@ class StaleMessages:
         self._triggers[trigger] += 1
         if random.random() * sqrt(self._triggers[trigger]) >= max(fault.stale for fault in self.faults):
             return None, False
-        self._index_new_events()
+        self._index_events(self._record.count - 1)  # The last event is the trigger itself.
         if random.random() < 0.5 and (old := self._choose(src, [dst])):
             return old, any(
                 fault.loss and fault.applies_to(src, dst) for fault in self.faults
             ) and random.random() < 0.5
         return self._choose(dst, list(self._messages.get(dst, ()))), False
+
+    def sent_to(self, receiver: str) -> dict[str, dict[str, list[OldMessage]]]:
+        """Return the distinct messages that nodes have sent to this node, by sender and type, oldest first."""
+        self._index_events(self._record.count)
+        return self._messages.get(receiver, {})
 
     def _choose(self, receiver: str, senders: list[str]) -> OldMessage | None:
         by_sender = self._messages.get(receiver, {})
@@ -67,9 +72,9 @@ class StaleMessages:
             return self._random.choice(messages)
         return self._random.choice(messages[-3:])
 
-    def _index_new_events(self) -> None:
+    def _index_events(self, last: int) -> None:
         record = self._record
-        first, last = max(self._indexed, record.cut), record.count - 1  # The last event is the trigger itself.
+        first = max(self._indexed, record.cut)
         for number, entry in enumerate(record.entries[first - record.cut : last - record.cut], first + 1):
             kind, _, _, clock, _, src, dst, type_name, body, _ = entry
             if kind == "send" and "." not in src + dst and (src, dst, type_name, body) not in self._seen:
