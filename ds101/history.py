@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from types import UnionType
 from typing import Any, Literal
 
 from ds101.errors import Mistake
@@ -182,3 +183,27 @@ def crowd(count: int, steps: Sequence[Call] | Callable[[int], Steps]) -> Workloa
     if not (hasattr(count, "__index__") and count >= 0):
         raise Mistake(f"count={count!r} is not valid. Give the number of clients, as in crowd(10, steps).")
     return {f"client{number}": steps(number) if callable(steps) else steps for number in range(1, count + 1)}
+
+
+def requests_in(history: History, kind: type[Any] | UnionType, is_final: Callable[[Any], bool]) -> Iterator[Operation]:
+    """Yield one operation per request of type `kind`, lasting from its first attempt to its first final reply.
+
+    A request without a final reply stays open, because it may still be executed at any time.
+
+    Args:
+        history: The operations, in which each retry is an operation of its own.
+        kind: The type of the requests, such as `Get | Put`. It has the fields `client` and `number`, which all attempts
+            at one request share.
+        is_final: Returns whether a reply completes its request, unlike a redirect. It also receives None for no reply.
+    """
+    attempts: dict[tuple[str, int], list[Operation]] = {}
+    for operation in history:
+        if isinstance(operation.request, kind):
+            attempts.setdefault((operation.request.client, operation.request.number), []).append(operation)
+    for first, *retries in attempts.values():
+        answered = [attempt for attempt in (first, *retries) if is_final(attempt.reply)]
+        if answered:
+            earliest = min(answered, key=lambda attempt: attempt.ended or 0.0)
+            yield replace(first, node=earliest.node, ended=earliest.ended, outcome="ok", reply=earliest.reply)
+        else:
+            yield replace(first, ended=None, outcome="info", reply=None)

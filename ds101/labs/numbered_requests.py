@@ -5,13 +5,13 @@ Such a request has the fields `client` and `number`. In a workload, the number m
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from ds101.errors import Timeout, Unreachable
-from ds101.history import History, Operation
+from ds101.history import requests_in as requests_in
 from ds101.world import World
 
 NEXT = 0  # Stands for the client's next number, or for a retry if its last request is still unanswered.
@@ -35,24 +35,6 @@ def with_number(request: Any, exchanges: Sequence[tuple[Any, Any]], is_final: Is
         if is_final(reply) and request.number == NEXT:
             return replace(request, number=last.number + 1)
     return last
-
-
-def requests_in(history: History, kind: type[Any], is_final: IsFinal) -> Iterator[Operation]:
-    """Yield one operation per request of type `kind`, lasting from its first attempt to its first final reply.
-
-    A request without a final reply stays open, because it may still be executed at any time.
-    """
-    attempts: dict[tuple[str, int], list[Operation]] = {}
-    for operation in history:
-        if isinstance(operation.request, kind):
-            attempts.setdefault((operation.request.client, operation.request.number), []).append(operation)
-    for first, *retries in attempts.values():
-        answered = [attempt for attempt in (first, *retries) if is_final(attempt.reply)]
-        if answered:
-            earliest = min(answered, key=lambda attempt: attempt.ended or 0.0)
-            yield replace(first, node=earliest.node, ended=earliest.ended, outcome="ok", reply=earliest.reply)
-        else:
-            yield replace(first, ended=None, outcome="info", reply=None)
 
 
 def request_with_retries(world: World, nodes: Sequence[str], request: Any, is_final: IsFinal) -> tuple[str, Any]:

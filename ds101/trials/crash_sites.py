@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 
-from ds101.simulation.crash_probe import CrashSite, crash_probe
+from ds101.simulation.crash_probe import CrashProbe, CrashSite, crash_probe
 from ds101.trials.fault_actions import CRASH_AT, apply_to_node
 from ds101.trials.fault_event import FaultEvent
 from ds101.units import Seconds
@@ -29,6 +29,7 @@ class CrashSiteProbe:
     def __init__(self, steps: Iterable[FaultEvent]) -> None:
         self.visits: Visits = {}
         self.last_restart: Seconds = 0.0
+        self.delegate: CrashProbe | None = None  # In a trial with a script, this decides where nodes crash.
         self._world: World | None = None
         self._crashed_at_startup: list[tuple[str, Seconds]] = []
         self._planned: dict[tuple[str, CrashSite], list[_PlannedCrash]] = {}
@@ -63,6 +64,8 @@ class CrashSiteProbe:
             return False
         now = world._engine.now() if world else 0.0
         self.visits.setdefault((node, site), []).append(now)
+        if self.delegate is not None:
+            return self.delegate(node, site)
         planned = self._planned.get((node, site))
         if not planned or now < planned[0].at:
             return False

@@ -84,6 +84,8 @@ def ordering_of(
     trial: Trial, run: Run, nodes: Nodes, check: Check, budget: ShrinkBudget, *, timers: bool = True
 ) -> Ordering | None:
     """Reduce a trial's failing run as `shortest_ordering` does, within a budget, and optionally without timers."""
+    if trial.script is not None:  # Its clients have several calls open at once, which an interleaving cannot express.
+        return None
     steps = [step for step in _patterns_of(run.trace) if timers or step.kind != "fire"]
     return shrink_sequence(steps, _SchedulePlayer(trial, run, nodes, check, budget).failing)
 

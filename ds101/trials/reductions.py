@@ -18,11 +18,12 @@ from ds101.model.messages import encode
 from ds101.trials.arguments import check_count, check_function, invalid
 from ds101.trials.fault_actions import CRASH_AT, action_of
 from ds101.trials.fault_schedule import FaultSchedule
+from ds101.trials.script_reductions import without_one_piece
 from ds101.trials.trial import Run, Trial, Workload
 from ds101.units import Seconds
 
-Part = tuple[int, int]  # The indexes of a client and its call, or FAULT and the number of a fault.
-FAULT = -1
+Part = tuple[int, int]  # The indexes of a client and its call, FAULT and a number, or STEP and an index.
+FAULT, STEP = -1, -2
 MIN_SAVING = 0.01  # A trial is not shortened by fewer seconds than this.
 
 
@@ -61,14 +62,19 @@ def check_rules(rules: object) -> None:
 
 
 def parts_of(trial: Trial) -> list[Part]:
-    """Return the faults of a trial, followed by its calls in the order of their planned times."""
+    """Return the faults of a trial, followed by its calls in the order of their planned times, or its steps."""
+    if trial.script is not None:
+        return [(STEP, index) for index in range(len(trial.script.steps))]
     calls = [(client, index) for client, (_, steps) in enumerate(trial.workload) for index in range(len(steps))]
     calls.sort(key=lambda part: (getattr(trial.workload[part[0]][1][part[1]], "at", 0.0), part[1]))
     return [*((FAULT, fault) for fault in trial.faults.faults), *calls]
 
 
 def with_parts(trial: Trial, parts: Collection[Part]) -> Trial:
-    """Return a trial that has only these faults and calls."""
+    """Return a trial that has only these faults and calls, or only these steps."""
+    if trial.script is not None:
+        kept = (step for index, step in enumerate(trial.script.steps) if (STEP, index) in parts)
+        return replace(trial, script=trial.script.with_steps(kept))
     workload = tuple(
         (name, tuple(call for index, call in enumerate(calls) if (client, index) in parts))
         for client, (name, calls) in enumerate(trial.workload)
@@ -81,7 +87,10 @@ def with_parts(trial: Trial, parts: Collection[Part]) -> Trial:
 
 
 def without_one_group(trial: Trial) -> Iterator[Trial]:
-    """Yield trials without all faults, or without a client that makes several calls."""
+    """Yield trials without all faults, without a client that makes several calls, or without a piece of the script."""
+    if trial.script is not None:
+        yield from (replace(trial, script=script) for script in without_one_piece(trial.script))
+        return
     parts = parts_of(trial)
     for owner, count in Counter(owner for owner, _ in parts).most_common():
         if count > 1:
@@ -97,6 +106,8 @@ def without_one_part(trial: Trial) -> Iterator[Trial]:
 
 def until_end_of(trial: Trial, run: Run) -> Trial:
     """Return a trial that stops where this prefix of its run does. Only a safety property is sure to hold then."""
+    if trial.script is not None:  # Its steps have no times, and `without_one_group` removes its end.
+        return trial
     end = max((event.at for event in run.trace), default=0.0)
     call_counts = Counter(operation.client for operation in run.history)
     if any(name in call_counts for name, _ in trial.audit):

@@ -32,6 +32,22 @@ class Sent(NamedTuple):
     event: Event
 
 
+class Audit(NamedTuple):
+    """A period in which the adversary left a majority without faults, and retried requests there.
+
+    Attributes:
+        nodes: The majority.
+        began: The time at which the period began.
+        ended: The time at which the last reply arrived, or at which the deadline had passed.
+        unanswered: The request that had no reply by the deadline, or None.
+    """
+
+    nodes: tuple[str, ...]
+    began: Seconds
+    ended: Seconds
+    unanswered: Any
+
+
 class _SentMessages(Iterator[Sent]):
     """An iterator that is true only if it has another message.
 
@@ -66,6 +82,7 @@ class Run:
         classes: The class of each node, which also holds its settings.
         settings: The trial's settings.
         crash_sites: The times at which each node passed each crash site, in a simulation.
+        audits: The adversary's tests of availability, if the trial has a script.
     """
 
     trace: Trace
@@ -77,6 +94,7 @@ class Run:
     classes: Mapping[str, type[Node]] = field(default_factory=dict, repr=False)
     settings: Settings = field(default_factory=dict, repr=False)
     crash_sites: Visits = field(default_factory=dict, repr=False)
+    audits: tuple[Audit, ...] = field(default=(), repr=False)
 
     def sent(self, kind: type[Message] | str, **fields: Any) -> Iterator[Sent]:
         """Iterate over the matching messages, in the order in which they were sent.

@@ -94,7 +94,7 @@ def first_failure(nodes: Nodes, check: Check, trials: Iterable[Trial], *, allow_
             if answer.verdict is Verdict.BROKEN:
                 return Found(index + 1, _on_its_own(trial), answer, tally.evidence)
             node_names.update(run.classes)
-            client_names.update(trial.clients)
+            client_names.update(trial.clients, (operation.client for operation in run.history))
     for role, name in sorted(unmatched, key=str):
         KnownNames(tuple(node_names), tuple(client_names)).check(role, name)
     return Found(tally.evidence.trials, None, tally.conclusion(), tally.evidence)

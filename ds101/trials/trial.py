@@ -30,9 +30,12 @@ from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.fault_timeline import longest_delay
 from ds101.trials.handler_errors import TrialSimulation
+from ds101.trials.run import Audit
 from ds101.trials.run import Run as Run
 from ds101.trials.run import Sent as Sent
 from ds101.trials.run import Settings as Settings
+from ds101.trials.script import Script
+from ds101.trials.script_player import ScriptPlayer
 from ds101.trials.trial_validation import CLIENTS_REMEDY, EVENTS_REMEDY, FaultEventChecker, check_clients, check_latency
 from ds101.units import Seconds
 from ds101.world import World
@@ -98,6 +101,7 @@ class Trial:
         settle: How long to wait after all faults and operations have ended and all delayed messages have arrived.
         audit: Clients that make their calls after that, in the same form as `workload`.
         declared: What the system declares, if the trial was generated. It does not affect the run.
+        script: The steps that an `Adversary` has chosen. They take the place of the clients and the fault schedule.
 
     Raises:
         Mistake: If the mapping gives a client's calls as a generator, which could be used only once.
@@ -113,6 +117,7 @@ class Trial:
     settle: Seconds = 0.0
     audit: Workload = ()
     declared: Declaration = field(default=NO_DECLARATION, compare=False)
+    script: Script | None = field(default=None, hash=False)
 
     def __init__(
         self,
@@ -128,11 +133,13 @@ class Trial:
         settle: Seconds = 0.0,
         audit: Workload | Mapping[str, Sequence[Call]] = (),
         declared: Declaration = NO_DECLARATION,
+        script: Script | None = None,
     ) -> None:
         # The old name must win, because `replace(trial, day=...)` also passes the trial's current `faults`.
         faults = faults if day is None else day
         vars(self).update(n=n, seed=seed, seconds=seconds, workload=_pairs(workload), faults=faults, latency=latency)
         vars(self).update(settings=_constants(settings), settle=settle, audit=_pairs(audit), declared=declared)
+        vars(self).update(script=script)
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # Without this, a trial that an earlier release pickled would silently lose its faults.
@@ -184,6 +191,10 @@ class Trial:
             raise invalid("faults", self.faults, "Use FaultSchedule(events, seconds). Fault types belong in a System.")
         check_list("FaultSchedule.steps", self.faults.steps, FaultEvent, EVENTS_REMEDY)
         check_number("FaultSchedule.seconds", self.faults.seconds)
+        if self.script is not None and not isinstance(self.script, Script):
+            raise invalid("script", self.script, "Leave it out. Only an Adversary creates trials with a script.")
+        if self.script is not None and (self.workload or self.audit or self.faults.steps):
+            raise Mistake("A trial with a script cannot also have a workload, an audit or a fault schedule.")
         if callable(nodes) and not isinstance(nodes, type):
             check_function("nodes", nodes, "Pass a node class, classes by name, or a function of the settings.")
 
@@ -206,14 +217,18 @@ class Trial:
         # the client is in none of the trials.
         nodes, probe = self.build(nodes), CrashSiteProbe(self.faults.steps)
         with deferring_unknown_names(), probe.installed(), make_world(nodes, self.n, seed=self.seed) as running:
-            error = self._execute(running, probe)
+            if self.script is None:
+                error, audits = self._execute(running, probe), tuple[Audit, ...]()
+            else:
+                error, audits = _play(self.script, running, probe)
             seconds = max(self.seconds, running._engine.now()) if self.settle and error is None else self.seconds
             classes = classes_by_name(nodes, self.n)
             check_name = AttributeNames(classes.values()).check
             up = [node for node in running.nodes if running.condition(node) == "running"]
             states = {node: ReportingDict(running.state(node), check_name) for node in up}
             types, settings = running._engine.types, dict(self.settings)
-            return Run(running.trace, running.history, states, error, types, seconds, classes, settings, probe.visits)
+            trace, history = running.trace, running.history
+            return Run(trace, history, states, error, types, seconds, classes, settings, probe.visits, audits)
 
     def _execute(self, world: World, probe: CrashSiteProbe) -> NodeError | None:
         finished: list[bool] = []
@@ -248,7 +263,9 @@ class Trial:
 
     @property
     def operations(self) -> int:
-        """The total number of calls in the workload."""
+        """The total number of calls in the workload, or of requests in the script."""
+        if self.script is not None:
+            return self.script.requests
         return sum(len(calls) for _, calls in self.workload)
 
     def with_workload(self, workload: Workload) -> Trial:
@@ -259,14 +276,18 @@ class Trial:
         """Encode the whole trial as one line of text, which `trial_from` decodes."""
         content: list[Any] = [self.n, self.seed, self.seconds, self.latency]
         content += [_as_json(self.workload), self._faults_as_json()]
-        if self.settings or self.settle or self.audit:
+        if self.settings or self.settle or self.audit or self.script:
             content += [self.settings, self.settle, _as_json(self.audit)]
+        if self.script:
+            content.append(self.script.as_json())
         return base64.urlsafe_b64encode(zlib.compress(msgspec.json.encode(content), 9)).decode().rstrip("=")
 
     def _faults_as_json(self) -> list[Any]:
         return [self.faults.seconds, [[step.at, step.verb, step.arguments, step.fault] for step in self.faults.steps]]
 
     def __repr__(self) -> str:
+        if self.script is not None:
+            return f"<trial: {self.n} nodes, seed {self.seed}, a script of {len(self.script.steps)} steps>"
         faults = len(self.faults.faults)
         return (
             f"<trial: {self.n} nodes, seed {self.seed}, {self.seconds:g} s, "
@@ -284,6 +305,20 @@ def check_failing_trial(trial: object, nodes: Nodes) -> None:
     if trial.faults.steps:
         with deferring_unknown_names():
             trial._check_faults(nodes)
+
+
+def _play(script: Script, world: World, probe: CrashSiteProbe) -> tuple[NodeError | None, tuple[Audit, ...]]:
+    """Perform a script, and return the error that ended it, if any, with its audits."""
+    if not isinstance(world, Simulation):
+        raise Mistake("The adversary's trials run only in a simulation. For real processes, use FullTrials.")
+    player = ScriptPlayer(world, script)
+    probe.attach(world)
+    probe.delegate = player.crashes_at
+    try:
+        player.play()
+    except NodeError as error:
+        return _unreported_error(world) or error, tuple(player.audits)
+    return None, tuple(player.audits)
 
 
 def _unreported_error(world: World) -> NodeError | None:
@@ -360,12 +395,13 @@ def trial_from(line: str, nodes: Nodes, default_settings: Settings | None = None
         n, seed, seconds, latency, workload, schedule, *rest = msgspec.json.decode(
             zlib.decompress(base64.urlsafe_b64decode(padded))
         )
-        settings, settle, audit = rest or ((), 0.0, [])
+        settings, settle, audit, *scripts = rest or ((), 0.0, [])
         steps = tuple(FaultEvent(at, verb, _as_tuples(arguments), fault) for at, verb, arguments, fault in schedule[1])
         trial = Trial(n, seed, seconds, latency=_as_tuples(latency), faults=FaultSchedule(steps, schedule[0]))
         trial = replace(trial, settings=settings or tuple((default_settings or {}).items()), settle=settle)
         types = discover_types(*trial.classes(nodes).values())
-        return replace(trial, workload=_from_json(workload, types), audit=_from_json(audit, types))
+        script = Script.from_json(scripts[0], types) if scripts else None
+        return replace(trial, workload=_from_json(workload, types), audit=_from_json(audit, types), script=script)
     except (ValueError, TypeError, LookupError, zlib.error, msgspec.DecodeError) as error:
         raise Mistake(
             f"{line[:20]!r}... is not a valid trial for these nodes ({error}). Make sure to copy the whole line."

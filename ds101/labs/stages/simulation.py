@@ -58,7 +58,7 @@ class SimulationStage(TrialStage):
 
     def run(self, nodes: Nodes, trial: Trial) -> Run:
         """Run one trial in a new simulation."""
-        max_bytes = MAX_BYTES_IN_LARGE_TRIAL if self.may_abandon(trial) else MAX_BYTES
+        max_bytes = MAX_BYTES_IN_LARGE_TRIAL if self._is_large(trial) else MAX_BYTES
         simulations: list[Simulation] = []
 
         def simulate(*arguments: Any, **options: Any) -> Simulation:
@@ -75,6 +75,10 @@ class SimulationStage(TrialStage):
 
     def may_abandon(self, trial: Trial) -> bool:
         """Return whether a solution may exceed the limits on events and bytes in this trial."""
+        # The adversary may wait for a whole minute, during which even ordinary heartbeats can exceed them.
+        return trial.script is not None or self._is_large(trial)
+
+    def _is_large(self, trial: Trial) -> bool:
         return isinstance(self.trials, TrialGenerator) and trial.operations > LARGE_TRIAL_OPERATIONS
 
     def runs(self, nodes: Callable[[], Nodes], trials: Iterator[Trial]) -> Iterator[tuple[Trial, Outcome]]:

@@ -1,0 +1,318 @@
+"""The tactics of one trial.
+
+Most bugs of a replicated store lose data only when the leader changes, and only if the next majority overlaps the last
+one in a single node. Faults at random times rarely arrange that, so a trial is instead a series of *reigns*. A reign
+connects a majority, usually a bare one, and lets one member take the lead. That member serves some requests, is cut
+off, and receives some more. A final *audit* reads the acknowledged writes through up to three other majorities.
+
+The director never looks at a node's attributes, its stored values or the fields of its messages. It favors a node by
+postponing the timers of all others, whatever those timers are for. It recognizes a leader as a node that sends the
+types of message that nodes send when they take a request. If the protocol has no leader, that wait simply times out.
+"""
+
+from __future__ import annotations
+
+from random import Random
+
+from ds101.simulation.crash_probe import CrashSite
+from ds101.simulation.envelope import Envelope
+from ds101.trials.adversary.clients import Clients
+from ds101.trials.adversary.crashes import Crashes
+from ds101.trials.adversary.knowledge import Knowledge
+from ds101.trials.adversary.replays import replays_of_every_type, replays_of_one_type, replays_since
+from ds101.trials.adversary.service import Service
+from ds101.trials.adversary.style import draw_style
+from ds101.trials.script import AwaitLeader, AwaitReplies, Connect, Insist, Lose, Redeliver, Restart, Timers, Wait
+from ds101.trials.script_player import Request, ScriptPlayer
+
+MAX_REQUESTS = 24  # No reign begins once the clients have made this many requests.
+CAMPAIGN_UNITS = 3.0  # A timer that tests a flag can take two periods to notice a silence, and a first try can fail.
+MAX_DUEL_ROUNDS = 3
+MAX_STALLS = 3  # Waiting for the deadline is slow, so later trials test only the safety of a store that keeps stalling.
+
+Group = tuple[str, ...]
+
+
+class Director:
+    """The adversary in one trial. It acts only by giving steps to the player.
+
+    Attributes:
+        observed: What this trial has shown about the nodes.
+    """
+
+    def __init__(self, service: Service, known: Knowledge, random: Random, player: ScriptPlayer) -> None:
+        self.observed = Knowledge(trials=1)
+        self._service, self._known, self._random, self._player = service, known, random, player
+        self._do = player.perform
+        self._style = draw_style(random)
+        self._clients = Clients(service, random, player)
+        self._nodes = tuple(service.names)
+        self._crashes = Crashes(service.names, self._style.crash_sites, random, known, self.observed)
+        self._majority = len(self._nodes) // 2 + 1
+        self._unit = service.unit
+        self._round_trip = 2 * service.latency[1]
+        self._leaders: list[str] = []
+        self._victim = ""  # A node that has crashed inside a handler, which ends the current reign.
+        self._may_crash = False
+        self._sent: list[Envelope] = []  # Since the latest duel began.
+        player.on_send = self._observe_send
+        player.on_site = self._crashes_at
+
+    def play(self) -> None:
+        """Direct the whole trial."""
+        for _ in range(self._style.reigns):
+            if len(self._player.requests) >= MAX_REQUESTS:
+                break
+            self._may_crash = True
+            if self._leaders and self._chance(self._style.duel):
+                self._duel()
+            else:
+                self._reign()
+            self._may_crash = False
+            if self._victim:
+                self._examine_victim()
+        if self._style.ends_with_replay:
+            self._reign_with_replay()
+        for number in range(self._random.choice((1, 2, 2, 3))):
+            if not self._player.is_stalled:
+                self._audit(is_first=number == 0)
+
+    # Reigns
+
+    def _reign(self) -> None:
+        favorite, group = self._next_majority()
+        for node in self._nodes:
+            # A leader that restarts forgets its stale beliefs, which are just as likely to reveal a bug.
+            if self._chance(self._style.restart * (0.4 if node in self._leaders[-2:] else 1)):
+                self._do(Restart(node))
+        self._do(Connect(group))
+        self._maybe_replay(group)
+        leader = self._campaign(favorite, group)
+        if self._leaders and self._chance(0.15):
+            self._clients.send_any(self._leaders[-1], read_chance=0.8)  # It may not know that it was deposed.
+        self._leaders.append(leader)
+        for phase in (self._meet_predecessor, self._finish_old_requests, self._serve, self._cut_off):
+            if not self._victim:
+                phase(leader, group)
+
+    def _next_majority(self) -> tuple[str, Group]:
+        """Choose the node that should lead next, and the nodes that it can reach."""
+        if not self._leaders:
+            favorite, *others = self._all_except()
+            return favorite, (favorite, *others[: self._majority - 1])
+        previous = self._leaders[-1]
+        earlier = [node for node in self._leaders[-3:] if node != previous]
+        if self._style.is_rivalry:
+            favorite = earlier[-1] if earlier else self._all_except(previous)[0]
+            return favorite, self._bare_majority(favorite, without=previous)
+        if self._chance(0.3):
+            return self._least_informed_majority()
+        favorite = self._random.choice(earlier) if earlier and self._chance(0.6) else self._all_except(previous)[0]
+        if self._chance(0.25):
+            return favorite, self._nodes
+        return favorite, self._bare_majority(favorite, without=previous if self._chance(0.5) else "")
+
+    def _least_informed_majority(self) -> tuple[str, Group]:
+        """Choose a favorite among the nodes that have stored nothing for the longest time, without the last leader."""
+        group = [node for node in self._crashes.writers if node != self._leaders[-1]][: self._majority]
+        return self._random.choice(group), tuple(group)
+
+    def _campaign(self, favorite: str, group: Group) -> str:
+        """Let one member take the lead, and return it. The favorite may be unable to, so others get a turn too."""
+        serving_types = self._serving_types()
+        deputy = self._random.choice([node for node in group if node != favorite])
+        for candidates in ((favorite,), (deputy,), group):
+            self._do(Timers(candidates))
+            self._do(AwaitLeader(CAMPAIGN_UNITS * self._unit, candidates, serving_types))
+            if self._player.leader or self._victim or not serving_types:
+                break
+        return self._player.leader or favorite
+
+    def _meet_predecessor(self, leader: str, group: Group) -> None:
+        """Connect the leader to the previous one, whose history it has to overwrite."""
+        if len(self._leaders) < 2 or (previous := self._leaders[-2]) in group:
+            return
+        if self._chance(self._style.meet_predecessor):
+            size = self._random.choice((2, self._majority, self._majority, len(self._nodes)))
+            self._do(Connect((leader, previous, *self._all_except(leader, previous))[:size]))
+            self._clients.send_any(leader, read_chance=0.3)
+            self._do(Wait(self._unit / 2))
+
+    def _finish_old_requests(self, leader: str, _: Group) -> None:
+        """Give a leader that returns some time without new requests, which would make its old ones safe."""
+        if leader in self._leaders[:-1] and self._chance(0.7):
+            self._do(Wait(self._unit / 4))
+
+    def _serve(self, leader: str, group: Group) -> None:
+        """Send the leader a few bursts of requests. Some waits end while the requests are still being replicated."""
+        if not self._chance(self._style.serve):
+            return
+        for _burst in range(self._random.choice((1, 1, 2, 3, 4))):
+            for _request in range(self._random.choice((1, 1, 2, 3))):
+                self._clients.send_any(leader, read_chance=0.3)
+            if self._chance(0.35):
+                self._do(Wait(round(self._random.uniform(0.5, 2.5) * self._round_trip, 6)))
+            else:
+                self._do(AwaitReplies(self._unit / 2))
+            if self._victim:
+                return
+            if self._chance(0.2):  # A node that has fallen behind joins, and another one may leave.
+                group = self._bare_majority(leader) if self._chance(0.5) else self._nodes
+                self._do(Connect(group))
+            if self._chance(0.3):
+                self._maybe_replay((self._random.choice(group),))
+
+    def _cut_off(self, leader: str, _: Group) -> None:
+        """Leave the leader with a minority, usually the largest one, and keep sending it requests."""
+        if not self._chance(self._style.cut_off):
+            return
+        size = len(self._nodes) - self._majority if self._chance(0.75) else 1
+        self._do(Connect((leader, *self._all_except(leader))[:size]))
+        for _ in range(self._random.randint(1, self._style.max_requests_when_cut_off)):
+            self._clients.send_any(leader, read_chance=0.15)
+        self._do(Wait(self._round_trip))
+        if self._chance(self._style.replay):  # Old acknowledgments may make up for the missing nodes.
+            self._replay(replays_of_every_type(self._player, leader, self._random))
+        self._do(Wait(self._unit / 4 if size > 1 else self._round_trip))
+
+    # Other tactics
+
+    def _duel(self) -> None:
+        """Let two nodes campaign at the same instant, and let the voters restart and hear both of them again."""
+        self._spread_news(self._nodes)
+        rivals = self._all_except(self._leaders[-1])[:2]
+        self._do(Lose(self._serving_types()))  # Otherwise, the loser would learn that the other one has won.
+        self._sent.clear()
+        for _ in range(MAX_DUEL_ROUNDS):
+            if not self._sent:
+                self._fire_timers_together(rivals)
+        campaign = dict.fromkeys((sent.src, sent.dst, sent.type) for sent in self._sent if sent.src in rivals)
+        for node in self._nodes:
+            if self._chance(0.3 if node in rivals else 0.7):
+                self._do(Restart(node))
+        self._restart_crashed_nodes()
+        self._replay([Redeliver(*link, -1) for link in campaign if link[2] not in self._serving_types()])
+        self._do(Wait(2 * self._round_trip))
+        voters = self._all_except(*rivals)[: self._majority - 1]
+        self._do(Lose(()))
+        for rival in rivals:
+            self._do(Connect((rival, *voters)))
+            self._clients.write(rival)
+            self._do(AwaitReplies(self._unit / 3))
+            self._leaders.append(rival)
+
+    def _reign_with_replay(self) -> None:
+        """Let a leader serve a few writes, and then deliver its messages again, while they still look current."""
+        favorite, group = self._least_informed_majority()
+        self._sent.clear()
+        self._do(Connect(group))
+        leader = self._campaign(favorite, group)
+        self._leaders.append(leader)
+        self._do(Wait(self._unit / 2))
+        for _ in range(self._random.choice((2, 4, 6))):
+            self._clients.write(leader)
+            self._do(AwaitReplies(self._unit / 2))
+        followers = [node for node in group if node != leader]
+        if self._sent:
+            self._replay(replays_since(self._player, followers, self._random, self._sent[0].number))
+
+    def _fire_timers_together(self, nodes: Group) -> None:
+        self._do(Timers(()))
+        self._do(Wait(self._unit))  # Now every timer is overdue.
+        self._do(Timers(nodes))
+        self._do(Wait(2 * self._round_trip))
+        self._do(Timers(()))
+
+    def _examine_victim(self) -> None:
+        """Restart a node that crashed inside a handler, and read through it before a later write can repair it."""
+        victim, self._victim = self._victim, ""
+        self._restart_crashed_nodes()
+        if self._chance(0.75):  # It can lead only if it is up to date.
+            self._spread_news((self._leaders[-1], victim))
+        others = [node for node in self._crashes.writers if node != victim]
+        group = (victim, *others[: self._majority - 1])
+        self._do(Connect(group))
+        self._leaders.append(self._campaign(victim, group))
+        self._clients.read_acknowledged_keys(self._leaders[-1])
+        self._do(AwaitReplies(self._unit))
+
+    def _spread_news(self, group: Group) -> None:
+        """Let the latest leader bring these nodes up to date."""
+        self._do(Connect(group))
+        self._do(Timers((self._leaders[-1],)))
+        self._do(Wait(self._unit / 2))
+
+    def _maybe_replay(self, nodes: Group) -> None:
+        for node in nodes:
+            if self._chance(self._style.replay):
+                self._replay(replays_of_one_type(self._player, node, self._random, self._known.messages))
+
+    def _replay(self, replays: list[Redeliver]) -> None:
+        for replay in replays:
+            self._do(replay)
+        if replays:
+            self._do(Wait(0.0))
+
+    def _restart_crashed_nodes(self) -> None:
+        for node in self._nodes:
+            while self._player.world.condition(node) == "crashed":  # It can crash again while it starts.
+                self._do(Restart(node))
+
+    # The audit
+
+    def _audit(self, is_first: bool) -> None:
+        """Read the acknowledged writes through one majority, which must reply."""
+        style = self._style
+        if style.is_rivalry and self._chance(0.3):  # The rivals have the most to reconcile.
+            rivals = tuple(dict.fromkeys(self._leaders[-2:]))
+            favorite, group = rivals[0], (*rivals, *self._all_except(*rivals))[: self._majority]
+        elif is_first and not style.ends_with_replay and (style.is_rivalry or self._chance(0.5)):
+            favorite, group = self._next_majority()
+        else:
+            favorite, group = self._least_informed_majority()
+        self._do(Connect(group))
+        if is_first:
+            self._maybe_replay(group)
+        leader = self._campaign(favorite, group)
+        if is_first and (request := self._clients.retry_any(leader)):
+            self._insist([request], group)
+        if not self._player.is_stalled:
+            self._insist(self._clients.read_acknowledged_keys(self._player.leader or leader), group)
+        self._leaders.append(self._player.leader or leader)
+
+    def _insist(self, requests: list[Request], group: Group) -> None:
+        self._do(AwaitReplies(self._unit))
+        if self._known.stalls < MAX_STALLS:
+            clients = tuple(request.client for request in requests)
+            self._do(Insist(self._service.deadline, group, clients))
+            self.observed.stalls += self._player.is_stalled
+
+    # Observations and random choices
+
+    def _observe_send(self, envelope: Envelope, trigger: str) -> None:
+        self._sent.append(envelope)
+        self.observed.messages[envelope.type] += 1
+        if trigger and trigger not in self._nodes:
+            self.observed.serving_types[envelope.type] = None
+
+    def _serving_types(self) -> tuple[str, ...]:
+        return tuple(self._known.serving_types | self.observed.serving_types)
+
+    def _crashes_at(self, node: str, site: CrashSite) -> bool:
+        self._crashes.observe(node, site)
+        # A crash can reveal a bug only if there is something to lose.
+        if self._may_crash and self._player.has_replies and self._crashes.is_due(site):
+            self._victim = node
+            return True
+        return False
+
+    def _chance(self, probability: float) -> bool:
+        return self._random.random() < probability
+
+    def _all_except(self, *excluded: str) -> Group:
+        """Return the other nodes in random order."""
+        others = [node for node in self._nodes if node not in excluded]
+        return tuple(self._random.sample(others, len(others)))
+
+    def _bare_majority(self, member: str, without: str = "") -> Group:
+        return (member, *self._all_except(member, without)[: self._majority - 1])

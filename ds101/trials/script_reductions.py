@@ -1,0 +1,25 @@
+"""The large pieces that shrinking first tries to remove from a script, before it turns to single steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import pairwise
+
+from ds101.trials.script import Connect, Insist, Redeliver, Restart, Script, Send
+
+
+def without_one_piece(script: Script) -> Iterator[Script]:
+    """Yield scripts that lack a part of the end, all steps of a kind, the steps under one partition, or a client."""
+    steps = script.steps
+    starts = [index for index, step in enumerate(steps) if isinstance(step, Connect)]
+    periods = list(pairwise([*starts, len(steps)]))
+    pieces: list[range | list[int]] = [range(begin, len(steps)) for begin in starts[len(starts) // 2 :: 2]]
+    for kind in (Redeliver, Restart, Insist):
+        pieces.append([index for index, step in enumerate(steps) if isinstance(step, kind)])
+    # A failure that needs none of the earlier history loses the most with the longest prefix.
+    pieces += [range(begin) for begin in reversed(starts[1::2])]
+    pieces += [range(begin, end) for begin, end in reversed(periods)]
+    for client in dict.fromkeys(step.client for step in steps if isinstance(step, Send)):
+        pieces.append([index for index, step in enumerate(steps) if isinstance(step, Send) and step.client == client])
+    for piece in filter(None, pieces):
+        yield script.with_steps(step for index, step in enumerate(steps) if index not in piece)
