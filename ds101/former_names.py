@@ -42,6 +42,7 @@ MODULES: dict[str, str] = {
     "ds101.labs.worlds": "ds101.labs.stages",
     "ds101.trials.inject_faults": "ds101.trials.fault_actions",
     "ds101.world.gc_pause": "ds101.gc_pause",
+    "ds101.labs.lab13.harness.forced_election": "ds101.labs.lab13.harness.former_commands",
     "ds101.checks.answer": "ds101.checks.result",
 }
 # Maps "module.old_name" to "module.current_name". The module on the left may have an old path or a current one.

@@ -105,6 +105,7 @@ lost_sale()
 #   `self.storage`. Messages leave only when their handler returns, and a crash can prevent some of them from leaving.
 # - The network may lose, duplicate, reorder and delay messages, including those of clients. A duplicate can arrive much
 #   later, even after a restart or several elections. The network may be partitioned, possibly in one direction only.
+# - A timer never fires early, but it may fire late, even while its node keeps handling messages.
 # - Clocks run at the same rate, and there are no Byzantine faults.
 # - Each client gives its requests increasing numbers, starting at 1. It retries a request, with the same number and at
 #   any node, until it receives a `Reply`. Only then does it send its next request. It may also repeat its latest

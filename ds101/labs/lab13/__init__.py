@@ -3,7 +3,7 @@
 System model: a fixed set of at least three nodes that know each other. A node may pause or crash at any moment, even in
 the middle of a handler, and it restarts with its storage. All nodes may crash at once. Messages may be lost,
 duplicated, reordered and delayed without bound, even past a restart, and the network may be partitioned in one or both
-directions. Clocks run at the same rate, and there are no Byzantine faults.
+directions. Timers may fire late, clocks run at the same rate, and there are no Byzantine faults.
 
 - given.py       the messages, the log and the base class that students import
 - lab.py         the lab's parts and properties
@@ -12,7 +12,7 @@ directions. Clocks run at the same rate, and there are no Byzantine faults.
 - pictures.py    the figures of the notebook
 - properties/    the graded checks
 - scenarios/     the systems from which trials are generated
-- harness/       the test peers, a model of a follower, forced elections, and the notebook's client
+- harness/       the test peers, a model of a follower, the commands of old replay lines, and the notebook's client
 - analysis/      a monitor for Raft's rules, a model of the store, and liveness checks
 """
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ds101.labs.lab13.analysis.situations import REELECTION, SECOND_TERM, TAKEOVER, VOTE_WITHOUT_LEADER
+from ds101.labs.lab13.analysis.situations import LEADER_CHANGE, REELECTION, SECOND_TERM, TAKEOVER, VOTE_WITHOUT_LEADER
 from ds101.labs.lab13.harness.nodes import nodes_of
 from ds101.labs.lab13.scenarios.divergent_logs import (
     keeps_donor_isolated,
@@ -13,13 +13,13 @@ from ds101.labs.lab13.scenarios.divergent_logs import (
     snapshot_over_divergent_log,
 )
 from ds101.labs.lab13.scenarios.log_histories import follower, leaderless_voter, takeover
-from ds101.labs.lab13.scenarios.lost_snapshots import interrupted_snapshot_trials, lost_snapshot_trials
+from ds101.labs.lab13.scenarios.services import store
 from ds101.labs.lab13.scenarios.smaller_values import smaller_values
-from ds101.labs.lab13.scenarios.systems import busy_cluster, cluster, growth_trials, leader
+from ds101.labs.lab13.scenarios.systems import cluster, growth_trials, leader
 from ds101.labs.stages import SimulationStage
 from ds101.labs.stages.builder import StageBuilder
 from ds101.processes.timer_resolution import WINDOWS_TICK
-from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
+from ds101.trials import Adversary, FullTrials, ShrinkRules, TrialGenerator
 
 # An idle Windows machine can be a whole tick late. A heartbeat with this delay still beats the election timeout.
 SLACK = 1.5 * WINDOWS_TICK
@@ -60,8 +60,10 @@ STORE_REPEATS = _store.simulation(
 STORE_LEADER = _store.simulation(
     "leader among test peers", TrialGenerator(partial(leader, checks_deadline=False), 16, CRASH_SHARE), aim=SECOND_TERM
 )
+STORE_ADVERSARY = _store.simulation("adversary", Adversary(store, 100), aim=LEADER_CHANGE)
 STORE_CLUSTERS = (
-    _store.simulation("cluster", TrialGenerator(cluster, 50, CRASH_SHARE)),
+    _store.simulation("cluster", TrialGenerator(cluster, 20, CRASH_SHARE)),
+    STORE_ADVERSARY,
     _store.processes(FullTrials(partial(cluster, compacts=False, real=True))),
 )
 
@@ -69,18 +71,16 @@ _compact = _builder("CompactStore")
 DIVERGENT_FOLLOWER = replace(_compact, shrinking=DONOR_SHRINKING).simulation(
     "snapshot over a divergent log", TrialGenerator(snapshot_over_divergent_log, 30, CRASH_SHARE)
 )
-LOST_SNAPSHOTS = _compact.simulation("lost snapshots", lost_snapshot_trials)
-INTERRUPTED_SNAPSHOTS = _compact.simulation("interrupted snapshots", interrupted_snapshot_trials)
+COMPACT_ADVERSARY = _compact.simulation("adversary", Adversary(partial(store, compacts=True), 150), aim=LEADER_CHANGE)
 COMPACT_STAGES = (
     _compact.simulation(
         "follower that becomes leader",
         TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE),
         aim=TAKEOVER,
     ),
-    _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 60, SNAPSHOT_CRASH_SHARE)),
-    _compact.simulation("busy cluster", TrialGenerator(busy_cluster, 12, SNAPSHOT_CRASH_SHARE)),
+    _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 20, SNAPSHOT_CRASH_SHARE)),
     DIVERGENT_FOLLOWER,
-    LOST_SNAPSHOTS,
+    COMPACT_ADVERSARY,
     _compact.processes(FullTrials(partial(cluster, compacts=True, real=True))),
 )
 GROWTH = SimulationStage(

@@ -21,15 +21,15 @@ from ds101.labs.lab13 import LAB, Reply, Request, ask
 from ds101.labs.lab13.analysis import rules
 from ds101.labs.lab13.analysis.progress import check_replication
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
-from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer, with_expiry
+from ds101.labs.lab13.harness.former_commands import ExpireElectionTimer, with_expiry
 from ds101.labs.lab13.harness.nodes import FAST
 from ds101.labs.lab13.harness.peers import SetReachable
 from ds101.labs.lab13.scenarios.divergent_logs import RELAY
 from ds101.labs.lab13.stages import (
+    COMPACT_ADVERSARY,
     DIVERGENT_FOLLOWER,
     GROWTH,
     LEADER,
-    LOST_SNAPSHOTS,
     REELECTED_LEADER,
     STORE_TAKEOVER,
     VOTER,
@@ -280,7 +280,7 @@ def test_an_extension_is_elected_again_and_provides_a_snapshot(name: str, count:
     [
         (REELECTED_LEADER, "match index survives reelection", rules.CATCHES_UP),
         (DIVERGENT_FOLLOWER, "snapshot confirms the whole log", rules.REPORTS_MATCH),
-        (LOST_SNAPSHOTS, "counts a sent snapshot", rules.CATCHES_UP),
+        (COMPACT_ADVERSARY, "counts a sent snapshot", rules.CONNECTED_MAJORITY_REPLIES),
     ],
     ids=["reelection", "snapshot reply", "lost snapshot"],
 )

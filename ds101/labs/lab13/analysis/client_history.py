@@ -15,6 +15,8 @@ from ds101.labs.numbered_requests import requests_in
 from ds101.trials import Run
 from ds101.verdict import Verdict
 
+INCOMPLETE = inconclusive("The history lacks the writes of the test peers.")
+
 
 def _as_register(request: Request, reply: Any) -> tuple[Any, Any]:
     if request.value is None:
@@ -29,11 +31,11 @@ def check_linearizable(run: Run) -> CheckResult:
     if result.verdict is Verdict.BROKEN:
         return result
     # A read that bypasses the log may return a stale value, which is a bug and not merely a ruled-out technique.
-    history = _check_history(run, result)
+    history = check_history(run, result)
     return first_broken(history, monitor.result(Rule.TECHNIQUE), history)
 
 
-def _check_history(run: Run, replies: CheckResult) -> CheckResult:
+def check_history(run: Run, replies: CheckResult = INCOMPLETE) -> CheckResult:
     """Search for a linearization of the history. If it is incomplete, return the result for the replies instead."""
     operations = list(requests_in(run.history, Request, is_reply))
     if not any(op.outcome == "ok" and op.request.value is None and op.reply.value is not None for op in operations):

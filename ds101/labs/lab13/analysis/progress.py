@@ -10,7 +10,7 @@ from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Sent
 from ds101.labs.lab13.given import Reply
 from ds101.labs.lab13.harness.nodes import Timing
 from ds101.labs.lab13.scenarios.systems import AUDITOR, RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
-from ds101.trials import Run
+from ds101.trials import Run, available
 from ds101.trials.fault_timeline import Span
 from ds101.units import Seconds
 
@@ -91,6 +91,8 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
 
 def check_availability(run: Run) -> CheckResult:
     """Check that the auditor received a Reply each time that it tried all nodes, and that no follower was stuck."""
+    if run.audits:
+        return rules.for_task(rules.CONNECTED_MAJORITY_REPLIES, run.settings).applied_to(available(run))
     attempts, size = [operation for operation in run.history if operation.client == AUDITOR], len(run.classes)
     if run.settings.get("scripted"):  # Here, n1 is the leader, and its followers acknowledge everything at once.
         deadline = REPLICATION_INTERVALS * Timing.of(run.settings).heartbeat

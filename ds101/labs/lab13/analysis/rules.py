@@ -183,6 +183,11 @@ MAJORITY_REPLIES = Requirement(
     "Is there a leader, and if so, which entry is it unable to commit? Once a request is applied, does its latest "
     "attempt get a Reply, even if it is a retry?",
 )
+CONNECTED_MAJORITY_REPLIES = Requirement(
+    "A running, connected majority answers every request within a minute, even if it cannot reach the other nodes.",
+    "Do these nodes elect a leader, and does it keep its role for long enough to repair a long log? Which entry is it "
+    "unable to commit? Does a retry get a Reply too?",
+)
 
 # In task 4, the code of the earlier tasks usually works, and these rules break because of snapshots.
 SNAPSHOT_HINTS = {
@@ -205,6 +210,7 @@ SNAPSHOT_HINTS = {
     "the leader has discarded? After a node restores a snapshot, does it continue applying entries "
     "from the right index?",
 }
+SNAPSHOT_HINTS[CONNECTED_MAJORITY_REPLIES] = SNAPSHOT_HINTS[MAJORITY_REPLIES]
 
 
 def for_task(rule: Requirement, settings: Settings) -> Requirement:

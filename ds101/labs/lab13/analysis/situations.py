@@ -1,9 +1,9 @@
-"""The situations that the trials among test peers aim at, and how to recognize each one in a run."""
+"""The situations that the trials aim at, and how to recognize each one in a run."""
 
 from __future__ import annotations
 
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
-from ds101.labs.lab13.given import Request
+from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.harness.peers import STUDENT
 from ds101.labs.stages import Aim
 from ds101.trials import Run
@@ -36,7 +36,12 @@ def _has_led_after_overwrite(run: Run) -> bool:
     return False
 
 
+def _has_served_through_two_nodes(run: Run) -> bool:
+    return len({operation.node for operation in run.history if isinstance(operation.reply, Reply)}) >= 2
+
+
 VOTE_WITHOUT_LEADER = Aim("the node granted a vote when it knew of no leader", _has_voted)
 TAKEOVER = Aim("the follower became the leader before the final requests", _has_taken_over)
 SECOND_TERM = Aim("the node became the leader for a second time", _has_led_twice)
 REELECTION = Aim("the leader lost acknowledged entries and was elected again", _has_led_after_overwrite)
+LEADER_CHANGE = Aim("two different leaders answered requests", _has_served_through_two_nodes)

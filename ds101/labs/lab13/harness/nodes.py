@@ -7,8 +7,8 @@ from typing import Any, NamedTuple
 
 from ds101.labs.lab12.given import ElectionTimeout, HeartbeatDue, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, InstallSnapshot, Request
-from ds101.labs.lab13.harness.forced_election import with_expiry
-from ds101.labs.lab13.harness.peers import Rival, Supporter
+from ds101.labs.lab13.harness.former_commands import with_expiry
+from ds101.labs.lab13.harness.peers import Contender, Rival, Supporter
 from ds101.labs.lab13.harness.snapshot_relay import SnapshotRelay
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import configured, measurable, with_settings, with_stub_handlers
@@ -20,6 +20,7 @@ EVENTS = (ElectionTimeout, HeartbeatDue, RequestVote, Vote, AppendEntries, Appen
 NO_COMPACTION = 1000  # No log reaches this value of MOST_ENTRIES.
 PEERS: dict[str, tuple[type[Node], Settings]] = {
     "rival": (Rival, {}),
+    "contender": (Contender, {}),
     "supporter": (Supporter, {}),
     "relay": (SnapshotRelay, {}),
     "behind": (Supporter, {"MATCHING": 1, "LAST_INDEX": 1}),
@@ -49,8 +50,8 @@ class Timing(NamedTuple):
             most_entries: The value of MOST_ENTRIES.
             **options: `roles` lists the role of each node: a key of `STUDENT_ROLES` for a node that runs the
                 student's code, or a key of `PEERS`. By default, all nodes are the student's. `scripted` means that a
-                client plays the earlier leaders, `measured` that the nodes report their size, `inspected` that they
-                obey `ExpireElectionTimer`, and `real` that the trial runs on real processes.
+                client plays the earlier leaders, `measured` that the nodes report their size, and `real` that the
+                trial runs on real processes. Old replay lines also have `inspected`, for `ExpireElectionTimer`.
         """
         timeouts = self.min_timeout, self.max_timeout
         return {

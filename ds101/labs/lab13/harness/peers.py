@@ -10,7 +10,7 @@ from ds101.labs.lab12.given import ElectionTimeout, RequestVote, Vote
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, Replica, Request
 from ds101.labs.lab13.harness.follower_model import FollowerModel
 from ds101.labs.lab13.harness.responder import Responder, is_own
-from ds101.model.messages import Message
+from ds101.model.messages import Message, Timer
 from ds101.model.node import on
 from ds101.units import Seconds
 
@@ -186,6 +186,33 @@ class Rival(Peer):
     def _send_entries(self, node: str, previous: int, count: int) -> None:
         term, _, log, committed = self.model
         self.send(node, AppendEntries(term, committed, previous, (0, *log)[previous], self.entries[previous:][:count]))
+
+
+class RequestDue(Timer):
+    """The timer with which a `Contender` repeats its vote request."""
+
+    term: int
+
+
+class Contender(Rival):
+    """A rival that becomes a candidate whenever n1 does, in the same term. Only n1 receives its requests."""
+
+    def vote(self, request: RequestVote, candidate: str) -> None:
+        if candidate == STUDENT and request.term > self.model.term:
+            self._adopt(request.term)
+            self.model = self.model._replace(voted_for=self.id)
+            self.ask(RequestDue(request.term))
+        super().vote(request, candidate)
+
+    def append(self, request: AppendEntries, leader: str) -> None:
+        self.cancel_timer(RequestDue(request.term))
+        super().append(request, leader)
+
+    @on(RequestDue)
+    def ask(self, due: RequestDue) -> None:
+        if due.term == self.model.term:
+            self.send(STUDENT, RequestVote(due.term, len(self.entries), max(self.model.log, default=0)))
+            self.set_timer(due, after=self.ELECTION_TIMEOUT[0] / 2)
 
 
 class Supporter(Peer):

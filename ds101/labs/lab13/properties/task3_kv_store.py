@@ -78,5 +78,6 @@ def linearizability(run: Run) -> CheckResult:
 def availability(run: Run) -> CheckResult:
     """Starting 20 maximum election timeouts after the last fault, and as long as a majority is running, a client that
     tries each node in turn receives a Reply, even to a retry. The leader brings every running follower up to date.
+    A majority that cannot reach the other nodes replies within a minute.
     """
     return check_availability(run)

@@ -9,7 +9,7 @@ from ds101.labs.lab13.analysis.progress import check_availability
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
 from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.scenarios.systems import FEW_REQUESTS, MANY_REQUESTS
-from ds101.labs.lab13.stages import COMPACT_STAGES, GROWTH, INTERRUPTED_SNAPSHOTS
+from ds101.labs.lab13.stages import COMPACT_STAGES, GROWTH
 from ds101.labs.specification import property_of
 from ds101.labs.stages.student_nodes import Measured
 from ds101.trials import Run
@@ -81,7 +81,7 @@ def snapshot_catch_up(run: Run) -> CheckResult:
     hint="Besides the values, what must a snapshot contain for the store to behave as if it had executed every "
     "request? What is in storage if the node crashes between two assignments? What if a snapshot arrives late?",
     needs=("CompactStore",),
-    stages=(INTERRUPTED_SNAPSHOTS, *COMPACT_STAGES),
+    stages=COMPACT_STAGES,
 )
 def snapshot_safety(run: Run) -> CheckResult:
     """With log compaction, the safety properties of task 3 still hold. No node loses an entry that it has acknowledged,

@@ -8,7 +8,6 @@ from random import Random
 
 from ds101.history import Call
 from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Request
-from ds101.labs.lab13.harness.forced_election import ExpireElectionTimer
 from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, Timing
 from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable, await_leader
 from ds101.labs.numbered_requests import AGAIN, NEXT
@@ -20,10 +19,9 @@ from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
-from ds101.world.faults import ANY, ANY_NODE
+from ds101.world.faults import ANY
 
 AUDITOR = "late"  # The client that makes the final requests. Earlier replay lines contain this name.
-INSPECTOR = "inspector"  # The client that reads the store of each node, in trials without an auditor.
 RECOVERY_TIMEOUTS = 20  # A cluster must be available this many maximum election timeouts after the last fault.
 REPLICATION_INTERVALS = 30  # A leader must make progress within this many heartbeat intervals.
 FEW_REQUESTS = 200
@@ -33,13 +31,14 @@ WHOLE_LOG = 1000
 
 UNIQUE_VALUE_CHANCE = 0.85  # Otherwise, a value is easy to mistake for a missing one.
 # A leader among test peers:
+CONTENDER_CHANCE = 0.4  # One peer competes in every election of n1, and n1 restarts during its first one.
 ASK_STUDENT_CHANCE = 0.5  # A rival requests the vote of the student's node.
 PEER_OVERWRITE_CHANCE = 0.2  # After its election, the rival sends its whole log to a given peer.
 STUDENT_OVERWRITE_CHANCE = 0.8  # It then sends its whole log to the student's node.
 LEADER_AUDIT_CHANCE = 0.5  # The trial ends with a wait for the replication deadline.
 FINAL_REQUEST_CHANCE = 0.7  # A new request arrives before that wait.
 # A whole cluster:
-RECOVERY_AUDIT_CHANCE = 0.22  # Waiting for the recovery deadline is expensive, so most trials inspect nodes instead.
+RECOVERY_AUDIT_CHANCE = 0.5  # Waiting for the recovery deadline is expensive, so the other trials have no audit.
 
 
 def draw_keys(random: Random) -> list[str]:
@@ -96,10 +95,15 @@ def leader(random: Random, checks_deadline: bool = True) -> System:
     audit = {}
     if checks_deadline and random.random() < LEADER_AUDIT_CHANCE:
         audit[AUDITOR] = [replace(call, timeout=call.timeout or heartbeat) for call in final]
+    roles = ["student", *["rival"] * len(peers)]
+    restart: list[FaultEvent] = []
+    if random.random() < CONTENDER_CHANCE:
+        roles[-1] = "contender"
+        restart += begin_and_end(0.0, round(2.1 * high, 6), "crash before", STUDENT, "Vote")
     return System(
         nodes=names,
         unit=high,
-        settings=timing.settings(roles=("student", *["rival"] * len(peers))),
+        settings=timing.settings(roles=tuple(roles)),
         operations=[lambda turn: [*term(turn), *term(turn)], write, depose],
         timeout=heartbeat / 2,
         max_clients=2,
@@ -108,6 +112,7 @@ def leader(random: Random, checks_deadline: bool = True) -> System:
         max_faults=3,
         max_outage=20,
         crashable=[STUDENT],
+        fixed_faults=restart,
         warm_up=high,
         settle=heartbeat,
         audit=audit,
@@ -232,19 +237,7 @@ def cluster(random: Random, compacts: bool = False, real: bool = False) -> Syste
         return _for_processes(system, compacts)
     if random.random() < RECOVERY_AUDIT_CHANCE:
         return system
-    inspector_reads = [Request(INSPECTOR, NEXT, key) for key in keys]
-    return _with_inspection(random, system, [repeated[0], *inspector_reads])
-
-
-def _with_inspection(random: Random, system: System, requests: Sequence[Request]) -> System:
-    """Replace the audit with a shorter one, in which several nodes lead in turn and each receives these requests."""
-    unit = system.unit
-    heartbeat = Timing.of(system.settings).heartbeat
-    calls: list[Call] = []
-    for node in random.sample(system.names, 3):
-        first, *rest = [Call(node, request, unit) for request in random.sample(requests, len(requests))]
-        calls += [Call(node, ExpireElectionTimer(), unit), replace(first, after=heartbeat), *rest]
-    return replace(system, settings={**system.settings, "inspected": True}, settle=unit, audit={INSPECTOR: calls})
+    return replace(system, settle=unit, audit={})
 
 
 def _for_processes(system: System, compacts: bool) -> System:
@@ -259,23 +252,6 @@ def _for_processes(system: System, compacts: bool) -> System:
         max_outage=3,
         settle=system.unit * settle_timeouts,
     )
-
-
-def busy_cluster(random: Random) -> System:
-    """A compacting cluster in which a client keeps writing while a node catches up and old messages arrive again."""
-    system = cluster(random, compacts=True)
-    unit = system.unit
-    lagging = random.choice(system.names)
-    others = [node for node in system.names if node != lagging]
-    writes = []
-    for number in range(16):
-        request = Request("steady", NEXT, "x", f"s{number}")
-        writes.append(Call(others[0], request, unit, after=unit / 3))
-        writes += [Call(node, replace(request, number=AGAIN), unit, after=0) for node in others[1:]]
-    outage = begin_and_end(0.0, random.uniform(2, 4) * unit, "partition", [lagging], others)
-    redelivery = begin_and_end(0.0, 8 * unit, "stale", lagging, ANY_NODE, ("stale", 1.0), ("loss", 0.02), number=2)
-    fixed_faults = [*outage, *redelivery]
-    return replace(system, max_operations=4, max_faults=1, fixed_workload={"steady": writes}, fixed_faults=fixed_faults)
 
 
 def growth_trials(random: Random, _: int) -> Iterator[Trial]:

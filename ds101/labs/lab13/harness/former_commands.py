@@ -1,8 +1,8 @@
-"""A command that makes one of the student's nodes start an election that it can win.
+"""A command that only the replay lines of earlier releases contain. No current trial sends it.
 
-Only a leader reveals its store, so the checks let each node lead in turn. Expiring its election timer is not enough if
-the others refuse to vote while they believe that a leader is alive. To them, it must look as if heartbeats had been
-lost for a whole timeout. None of this affects a solution that has no such belief.
+It makes a node's election timer expire, and makes the other nodes forget their leader. That has no effect on a timer
+that runs freely and tests a flag, so the adversary chooses a leader by postponing the other nodes' timers instead. The
+behavior here must not change, or those lines would replay other runs.
 """
 
 from __future__ import annotations
