@@ -114,6 +114,7 @@ def test_a_candidate_need_not_lead_once_a_timer_has_started_a_pre_vote(has_given
         ("lab12", "own vote not stored (free-running timer)", lab12.ONE_NODE),
         ("lab12", "yields to a stale heartbeat (free-running timer)", lab12.ONE_NODE),
         ("lab12", "stale heartbeats skip a tick (free-running timer)", lab12.ONE_NODE),
+        ("lab13", "own vote not stored (free-running timer)", lab13.STORE_LEADER),
         ("lab13", "commits old entries (free-running timer)", lab13.LEADER_TAKEOVER),
         ("lab13", "match index survives reelection (free-running timer)", lab13.REELECTED_LEADER),
     ],
