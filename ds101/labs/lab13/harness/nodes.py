@@ -63,7 +63,7 @@ class Timing(NamedTuple):
 
 
 FASTEST, FAST, SLOW = Timing(0.02, 0.04, 0.005), Timing(0.06, 0.12, 0.02), Timing(0.4, 0.9, 0.1)
-STUDENT_ROLES: dict[str, Settings] = {
+STUDENT_ROLES: dict[str, dict[str, Any]] = {
     "student": {},
     "patient": {"ELECTION_TIMEOUT": (4 * FAST.min_timeout, 4 * FAST.max_timeout)},
     "passive": {"ELECTION_TIMEOUT": (1000.0, 2000.0)},  # This node never starts an election.
