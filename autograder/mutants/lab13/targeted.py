@@ -11,6 +11,7 @@ from autograder.mutants.lab13 import (
     CATCH_UP,
     COMMIT_RULE,
     ELECTION_SAFETY,
+    LINEARIZABILITY,
     LOG_MATCHING,
     REPLICATION,
     SNAPSHOT_SAFETY,
@@ -84,6 +85,7 @@ TARGETED = [
         COMMIT_RULE,
     ),
     # The store
+    again("local reads", LINEARIZABILITY),
     mutant(
         "growing list: every applied index is remembered, which is faster to simulate than a growing log",
         {APPLY: f"{APPLY}            vars(self).setdefault('seen', []).append(self.applied)\n"},

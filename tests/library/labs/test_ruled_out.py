@@ -63,6 +63,21 @@ def test_a_stale_read_is_a_bug_although_it_bypasses_the_log():
     assert not report.ruled_out
 
 
+@pytest.mark.extended
+def test_a_lease_that_never_expires_is_a_bug():
+    code = """
+class Store(Store):
+    def add(self, request, client):
+        if self.role == "leader" and request.value is None and self.entries.term_at(self.committed) == self.term:
+            self.send(client, Reply(self.values.get(request.key)))
+        else:
+            super().add(request, client)
+"""
+    parts = Technique("lab13", "endless lease", "", code).parts()
+    report = unexplained_report("lab13", parts, lambda prop: prop.display_name == "linearizability")
+    assert "✗ linearizability" in report.text()
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("edits", "name"),

@@ -7,6 +7,7 @@ from typing import Any
 from ds101.checks.linearizability import linearizable
 from ds101.checks.registers import Read, Register, Write
 from ds101.checks.result import CheckResult, first_broken, inconclusive
+from ds101.labs.lab13.analysis.local_reads import check_local_reads
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
 from ds101.labs.lab13.analysis.rules import LINEARIZABLE
 from ds101.labs.lab13.given import Request, is_reply
@@ -30,17 +31,18 @@ def check_linearizable(run: Run) -> CheckResult:
     result = monitor.result(Rule.REPLY)
     if result.verdict is Verdict.BROKEN:
         return result
-    # A read that bypasses the log may return a stale value, which is a bug and not merely a ruled-out technique.
-    history = check_history(run, result)
-    return first_broken(history, monitor.result(Rule.TECHNIQUE), history)
+    history, technique = check_history(run, result), monitor.result(Rule.TECHNIQUE)
+    if technique.verdict is not Verdict.BROKEN:
+        return history
+    # A read that bypasses the log may be stale, which is a bug and not merely a ruled-out technique.
+    return first_broken(history, check_local_reads(run), technique)
 
 
 def check_history(run: Run, replies: CheckResult = INCOMPLETE) -> CheckResult:
     """Search for a linearization of the history. If it is incomplete, return the result for the replies instead."""
     operations = list(requests_in(run.history, Request, is_reply))
-    if not any(op.outcome == "ok" and op.request.value is None and op.reply.value is not None for op in operations):
-        return inconclusive("No read returned a value.")
-    if peers_in(run.settings):  # Test peers add writes that are not in the history.
-        return replies
-    searched: CheckResult = linearizable(operations, Register(meaning=_as_register))
-    return LINEARIZABLE.applied_to(searched)
+    searched = replies
+    if operations and not peers_in(run.settings):  # Test peers add writes that are not in the history.
+        searched = LINEARIZABLE.applied_to(linearizable(operations, Register(meaning=_as_register)))
+    has_read = any(op.outcome == "ok" and op.request.value is None and op.reply.value is not None for op in operations)
+    return searched if has_read or searched.verdict is Verdict.BROKEN else inconclusive("No read returned a value.")
