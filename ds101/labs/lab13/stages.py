@@ -5,7 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ds101.labs.lab13.analysis.situations import LEADER_CHANGE, REELECTION, SECOND_TERM, TAKEOVER, VOTE_WITHOUT_LEADER
+from ds101.labs.lab13.analysis.situations import (
+    LEADER_CHANGE,
+    REELECTION,
+    SECOND_TERM,
+    SNAPSHOT_RECEIVED,
+    TAKEOVER,
+    VOTE_WITHOUT_LEADER,
+)
 from ds101.labs.lab13.harness.nodes import nodes_of
 from ds101.labs.lab13.scenarios.divergent_logs import (
     keeps_donor_isolated,
@@ -69,7 +76,7 @@ STORE_CLUSTERS = (
 
 _compact = _builder("CompactStore")
 DIVERGENT_FOLLOWER = replace(_compact, shrinking=DONOR_SHRINKING).simulation(
-    "snapshot over a divergent log", TrialGenerator(snapshot_over_divergent_log, 30, CRASH_SHARE)
+    "snapshot over a divergent log", TrialGenerator(snapshot_over_divergent_log, 30, CRASH_SHARE), aim=SNAPSHOT_RECEIVED
 )
 COMPACT_ADVERSARY = _compact.simulation("adversary", Adversary(partial(store, compacts=True), 150), aim=LEADER_CHANGE)
 COMPACT_STAGES = (

@@ -117,6 +117,11 @@ class Director:
         group = [node for node in self._crashes.writers if node != self._leaders[-1]][: self._majority]
         return self._random.choice(group), tuple(group)
 
+    def _with_least_informed(self, member: str) -> Group:
+        """Return a bare majority of this node and those that have stored nothing for the longest time."""
+        others = [node for node in self._crashes.writers if node != member]
+        return (member, *others[: self._majority - 1])
+
     def _campaign(self, favorite: str, group: Group) -> str:
         """Let one member take the lead, and return it. The favorite may be unable to, so others get a turn too."""
         serving_types = self._serving_types()
@@ -229,8 +234,7 @@ class Director:
         self._restart_crashed_nodes()
         if self._chance(0.75):  # It can lead only if it is up to date.
             self._spread_news((self._leaders[-1], victim))
-        others = [node for node in self._crashes.writers if node != victim]
-        group = (victim, *others[: self._majority - 1])
+        group = self._with_least_informed(victim)
         self._do(Connect(group))
         self._leaders.append(self._campaign(victim, group))
         self._clients.read_acknowledged_keys(self._leaders[-1])
@@ -262,14 +266,7 @@ class Director:
 
     def _audit(self, is_first: bool) -> None:
         """Read the acknowledged writes through one majority, which must reply."""
-        style = self._style
-        if style.is_rivalry and self._chance(0.3):  # The rivals have the most to reconcile.
-            rivals = tuple(dict.fromkeys(self._leaders[-2:]))
-            favorite, group = rivals[0], (*rivals, *self._all_except(*rivals))[: self._majority]
-        elif is_first and not style.ends_with_replay and (style.is_rivalry or self._chance(0.5)):
-            favorite, group = self._next_majority()
-        else:
-            favorite, group = self._least_informed_majority()
+        favorite, group = self._audited_majority(is_first)
         self._do(Connect(group))
         if is_first:
             self._maybe_replay(group)
@@ -279,6 +276,21 @@ class Director:
         if not self._player.is_stalled:
             self._insist(self._clients.read_acknowledged_keys(self._player.leader or leader), group)
         self._leaders.append(self._player.leader or leader)
+
+    def _audited_majority(self, is_first: bool) -> tuple[str, Group]:
+        """Choose the majority for one part of the audit, and the node that should lead it."""
+        style, latest = self._style, self._leaders[-1]
+        if style.is_rivalry and self._chance(0.3):  # The rivals have the most to reconcile.
+            rivals = tuple(dict.fromkeys(self._leaders[-2:]))
+            return rivals[0], (*rivals, *self._all_except(*rivals))[: self._majority]
+        if is_first and style.ends_with_replay:
+            return self._least_informed_majority()
+        if is_first and (style.is_rivalry or self._chance(0.4)):
+            return self._next_majority()
+        if self._chance(0.3):  # A new leader would start afresh, so this one must repair the others itself.
+            self._do(Wait(self._unit / 4))  # What it sends them after its last request is lost too.
+            return latest, self._with_least_informed(latest)
+        return self._least_informed_majority()
 
     def _insist(self, requests: list[Request], group: Group) -> None:
         self._do(AwaitReplies(self._unit))

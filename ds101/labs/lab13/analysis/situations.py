@@ -5,6 +5,7 @@ from __future__ import annotations
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
 from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.harness.peers import STUDENT
+from ds101.labs.lab13.scenarios.divergent_logs import RELAY
 from ds101.labs.stages import Aim
 from ds101.trials import Run
 
@@ -36,6 +37,10 @@ def _has_led_after_overwrite(run: Run) -> bool:
     return False
 
 
+def _has_received_snapshot(run: Run) -> bool:
+    return any(snapshot.dst == STUDENT for snapshot in run.sent("InstallSnapshot") if snapshot.src == RELAY)
+
+
 def _has_served_through_two_nodes(run: Run) -> bool:
     return len({operation.node for operation in run.history if isinstance(operation.reply, Reply)}) >= 2
 
@@ -44,4 +49,5 @@ VOTE_WITHOUT_LEADER = Aim("the node granted a vote when it knew of no leader", _
 TAKEOVER = Aim("the follower became the leader before the final requests", _has_taken_over)
 SECOND_TERM = Aim("the node became the leader for a second time", _has_led_twice)
 REELECTION = Aim("the leader lost acknowledged entries and was elected again", _has_led_after_overwrite)
+SNAPSHOT_RECEIVED = Aim("a follower with a divergent log received a snapshot", _has_received_snapshot)
 LEADER_CHANGE = Aim("two different leaders answered requests", _has_served_through_two_nodes)

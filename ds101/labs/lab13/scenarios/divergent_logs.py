@@ -15,7 +15,7 @@ from ds101.history import Call
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
 from ds101.labs.lab13.harness.nodes import FAST, FASTEST, SLOW, Timing
-from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable, await_leader
+from ds101.labs.lab13.harness.peers import ELECTION_WAIT, STUDENT, Campaign, Replicate, SetReachable, await_leader
 from ds101.labs.lab13.harness.snapshot_relay import SendSnapshot
 from ds101.labs.lab13.scenarios.log_histories import SPACING, TIMING
 from ds101.labs.lab13.scenarios.systems import REPLICATION_INTERVALS, WHOLE_LOG
@@ -35,7 +35,8 @@ OTHER_MINORITY_CHANCE = 0.7  # The new entries first reach a minority that would
 # A snapshot for a follower with a divergent log:
 DONOR, RELAY = "n2", "n3"
 DONOR_ISOLATION = FaultEvent(0.0, "partition", ((STUDENT,), (DONOR,)))
-SNAPSHOT_READY_AT = TIMING.max_timeout + 10 * TIMING.heartbeat  # The donor may back up by one entry per heartbeat.
+# The donor must win an election, and may then back up by one entry per heartbeat.
+SNAPSHOT_READY_AT = ELECTION_WAIT * TIMING.max_timeout + 10 * TIMING.heartbeat
 LAST_TERM = 100  # This is higher than any term that the donor can reach.
 SNAPSHOT_FIRST_CHANCE = 0.7  # The snapshot is the first message of its term that arrives.
 
