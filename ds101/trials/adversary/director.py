@@ -88,10 +88,9 @@ class Director:
         self._do(Connect(group))
         self._maybe_replay(group)
         leader = self._campaign(favorite, group)
-        if self._leaders and self._chance(0.15):
-            self._clients.send_any(self._leaders[-1], read_chance=0.8)  # It may not know that it was deposed.
         self._leaders.append(leader)
-        for phase in (self._meet_predecessor, self._finish_old_requests, self._serve, self._cut_off):
+        phases = (self._meet_predecessor, self._finish_old_requests, self._serve, self._ask_predecessor, self._cut_off)
+        for phase in phases:
             if not self._victim:
                 phase(leader, group)
 
@@ -166,6 +165,12 @@ class Director:
                 self._do(Connect(group))
             if self._chance(0.3):
                 self._maybe_replay((self._random.choice(group),))
+
+    def _ask_predecessor(self, _: str, group: Group) -> None:
+        """Send a request to the previous leader, which may not know that it was deposed and that its data is stale."""
+        if len(self._leaders) > 1 and self._leaders[-2] not in group and self._chance(0.4):
+            self._clients.send_any(self._leaders[-2], read_chance=0.9)
+            self._do(Wait(self._round_trip))
 
     def _cut_off(self, leader: str, _: Group) -> None:
         """Leave the leader with a minority, usually the largest one, and keep sending it requests."""
