@@ -9,7 +9,7 @@ Every subsequence of a script is a legal script for any nodes. A step that does 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -18,6 +18,8 @@ from msgspec.structs import replace
 
 from ds101.model.messages import TypeRegistry, encode
 from ds101.units import Seconds
+
+ABBREVIATION = 1 / 16  # The share of a deadline that is enough to study a store that is known to be stuck.
 
 
 # Replay lines store the names of these classes and the order of their fields, so neither may change.
@@ -129,9 +131,15 @@ class Script:
     steps: tuple[Step, ...] = ()
     director: Callable[[Any], None] | None = field(default=None, repr=False, compare=False)
 
-    def with_steps(self, steps: Iterator[Step]) -> Script:
+    def with_steps(self, steps: Iterable[Step]) -> Script:
         """Return a script with other steps."""
         return Script(self.replies, self.retry_interval, tuple(steps))
+
+    def abbreviated(self) -> Script:
+        """Return a script whose final step gives up early if it insists. Its run is a prefix of this script's run."""
+        if self.steps and isinstance(last := self.steps[-1], Insist):
+            return self.with_steps([*self.steps[:-1], replace(last, seconds=ABBREVIATION * last.seconds)])
+        return self
 
     @property
     def requests(self) -> int:

@@ -261,17 +261,16 @@ class ScriptPlayer:
         began = self.world.now
         if _unanswered(requests):
             self._end_faults_among(nodes)
-        deadline = began + step.seconds
+        progress_at = began
         turns = cycle(nodes)
         node = next(turns)
-        while (waiting := _unanswered(requests)) and self.world.now < deadline:
+        while (waiting := _unanswered(requests)) and (waited := self.world.now - progress_at) < step.seconds:
             request = waiting[0]
             self._attempt(request, node)
             # Clients back off, because a leader that cannot commit would otherwise collect hundreds of retries.
-            waited = step.seconds - (deadline - self.world.now)
             self._run(self._script.retry_interval + BACKOFF * waited, partial(_is_answered, request))
             if _is_answered(request):
-                deadline = self.world.now + step.seconds
+                progress_at = self.world.now
             else:
                 node = next(turns)
         self.audits.append(Audit(nodes, began, self.world.now, waiting[0].message if waiting else None))

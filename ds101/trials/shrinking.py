@@ -22,6 +22,7 @@ from ds101.trials.truncation import truncate_at_violation
 from ds101.verdict import Verdict
 
 SEEDS = 8  # The number of seeds to try for each smaller trial, in addition to its own.
+MAX_CONFIRMATIONS = 4
 TRUNCATION_COST = 2  # Finding the violation takes about as long as this many runs.
 
 Shown = Callable[[CheckResult, Trace], Trace]  # Returns the part of a failing run that a report shows.
@@ -68,13 +69,14 @@ class Shrinker:
         self._nodes, self._budget, self._rules, self._safety, self._shown = nodes, budget, rules, safety, shown
         self._recovery = 0.0 if safety else reductions.recovery_time(trial)
         self._watch = False
+        self._abbreviates = trial.script is not None and not safety
         self._max_sizes: tuple[int, ...] = ()
         self._begin()
 
     def _begin(self) -> None:
         # Recording attribute changes is slow, so skip it unless the check needs them.
         for watch in (False, True):
-            run = self._budget.run(self.trial, self._nodes, watch=watch)
+            run = self._perform(self.trial, watch)
             if run is None:
                 return
             answer = evaluate(self.check, run)
@@ -84,6 +86,22 @@ class Shrinker:
                 self.run, self._max_sizes = self._measured(run, answer)
                 self._trim()
                 return
+        if self._abbreviates:  # The failure comes after a long wait that succeeds.
+            self._abbreviates = False
+            self._begin()
+
+    def _perform(self, trial: Trial, watch: bool) -> Run | None:
+        """Run a trial. A few runs that wait for the adversary's whole deadline would use up the budget."""
+        return self._budget.run(trial.abbreviated() if self._abbreviates else trial, self._nodes, watch=watch)
+
+    def confirmed(self) -> Trial:
+        """Return the smallest trial so far that also fails if its script is not abbreviated."""
+        if not self._abbreviates:
+            return self.trial
+        for trial in [*self.earlier, self.trial][::-1][:MAX_CONFIRMATIONS]:
+            if evaluate(self.check, trial.run_unchecked(self._nodes)).verdict is Verdict.BROKEN:
+                return trial
+        return self._original
 
     def remove_in_bulk(self) -> None:
         """Remove nodes and whole clients, then faults and calls by delta debugging, and then reduce the values."""
@@ -138,7 +156,7 @@ class Shrinker:
         """Make a candidate the current trial if it is legal, fails in the same way, and is not too long."""
         if not self._rules.is_legal(self._original, candidate):
             return False
-        run = self._budget.run(candidate, self._nodes, watch=self._watch)
+        run = self._perform(candidate, self._watch)
         if run is None or (answer := evaluate(self.check, run)).verdict is not Verdict.BROKEN:
             return False
         run, sizes = self._measured(run, answer)
@@ -178,4 +196,4 @@ def shrink_trial(
         shrinker = Shrinker(trial, nodes, trial_check(check, allow_exceptions), budget)
         shrinker.remove_in_bulk()
         shrinker.remove_one_by_one()
-    return shrinker.trial
+    return shrinker.confirmed()

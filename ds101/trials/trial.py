@@ -272,6 +272,10 @@ class Trial:
         """Return a copy of the trial with a different workload, leaving out clients that have no calls."""
         return replace(self, workload=tuple((name, calls) for name, calls in workload if calls))
 
+    def abbreviated(self) -> Trial:
+        """Return a trial that skips most of the final wait of its script. Its failure is no proof of a bug."""
+        return replace(self, script=self.script.abbreviated()) if self.script else self
+
     def line(self) -> str:
         """Encode the whole trial as one line of text, which `trial_from` decodes."""
         content: list[Any] = [self.n, self.seed, self.seconds, self.latency]

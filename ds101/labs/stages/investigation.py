@@ -92,6 +92,7 @@ def _no_leads(reason: str) -> str:
 
 def _debugger_with_leads(replay: Replay, parts: Parts, result: CheckResult) -> Debugger:
     began = process_time()
+    replay = _abbreviated(replay)
     recording = _recording_of_failure(replay, result, began + RECORDING_SHARE * analysis.SECONDS)
     classes = replay.classes()
     labels = labels_for(replay.prop.lab, classes)
@@ -100,6 +101,13 @@ def _debugger_with_leads(replay: Replay, parts: Parts, result: CheckResult) -> D
     until = result.evidence.end if isinstance(result.evidence, Span) and recording.trace.timed else inf
     leads = analysis.find_leads(recording, similar_runs(replay), other_runs(replay, parts), deadline, until, labels)
     return Debugger(recording, leads, headline=result.headline)
+
+
+def _abbreviated(replay: Replay) -> Replay:
+    """Leave out most of the minute for which the adversary waits. It only repeats itself, and is slow to record."""
+    if replay.prop.is_liveness and not replay.line.is_interleaving and (trial := replay.trial()).script:
+        return replace(replay, line=replay.line.with_run(trial.abbreviated().line(), ""))
+    return replay
 
 
 def _recording_of_failure(replay: Replay, result: CheckResult, deadline: float) -> Recording:

@@ -9,7 +9,7 @@ from ds101.draw.text_format import join_names
 from ds101.trials.fault_timeline import Span
 from ds101.trials.run import Run
 
-SHOWN_SHARE = 1 / 60  # A report shows only the beginning of the wait, because the rest of it repeats.
+SHOWN_SECONDS = 2.0  # A report shows only the beginning of the wait, because the rest of it repeats.
 
 
 def available(run: Run) -> CheckResult:
@@ -25,4 +25,4 @@ def available(run: Run) -> CheckResult:
         f"From {audit.began:.3f} s on, {join_names(audit.nodes)} were connected and had no faults. A client sent "
         f"{audit.unanswered!r} to each of them in turn, and was still waiting {waited:.0f} s later."
     )
-    return replace(broken(headline, evidence=Span(0.0, audit.began + SHOWN_SHARE * waited)), sentence=sentence)
+    return replace(broken(headline, evidence=Span(0.0, audit.began + min(waited, SHOWN_SECONDS))), sentence=sentence)
