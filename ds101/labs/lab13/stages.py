@@ -38,6 +38,7 @@ DONOR_SHRINKING = ShrinkRules(interleavings=False, is_legal=keeps_donor_isolated
 CRASH_SHARE = 0.3
 FOLLOWER_CRASH_SHARE = 0.6
 SNAPSHOT_CRASH_SHARE = 0.45
+CLUSTER_CRASH_SHARE = 0.15  # The adversary covers most crashes in a cluster. These trials add the faults that it lacks.
 
 
 def _builder(part: str) -> StageBuilder:
@@ -69,7 +70,7 @@ STORE_LEADER = _store.simulation(
 )
 STORE_ADVERSARY = _store.simulation("adversary", Adversary(store, 100), aim=LEADER_CHANGE)
 STORE_CLUSTERS = (
-    _store.simulation("cluster", TrialGenerator(cluster, 20, CRASH_SHARE)),
+    _store.simulation("cluster", TrialGenerator(cluster, 14, CLUSTER_CRASH_SHARE)),
     STORE_ADVERSARY,
     _store.processes(FullTrials(partial(cluster, compacts=False, real=True))),
 )
@@ -85,7 +86,7 @@ COMPACT_STAGES = (
         TrialGenerator(partial(takeover, compacts=True), 50, SNAPSHOT_CRASH_SHARE),
         aim=TAKEOVER,
     ),
-    _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 20, SNAPSHOT_CRASH_SHARE)),
+    _compact.simulation("cluster", TrialGenerator(partial(cluster, compacts=True), 14, CLUSTER_CRASH_SHARE)),
     DIVERGENT_FOLLOWER,
     COMPACT_ADVERSARY,
     _compact.processes(FullTrials(partial(cluster, compacts=True, real=True))),

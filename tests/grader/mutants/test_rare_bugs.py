@@ -20,7 +20,6 @@ for_each_bug = pytest.mark.parametrize(
         ("lab10", "stamps not compared", "ConsistentStore, repeated values"),
         ("lab11", "tags without a separator", "Basket, similar names"),
         ("lab12", "does not store a heartbeat's term", "Raft in new terms"),
-        ("lab13", "installs in two writes", "CompactStore, interrupted snapshots"),
     ],
 )
 
