@@ -12,6 +12,7 @@ KEY_COUNTS = (1, 3, 100, 100)  # With many keys, no later write hides the loss o
 RETRY_CHANCES = (0.0, 0.2, 0.4)
 SAME_CLIENT_CHANCE = 0.7
 LATEST_KEY_CHANCE = 0.6
+RECENT_REQUESTS = 4
 LATEST_KEYS, OTHER_KEYS = 2, 2  # The numbers of keys that an audit reads.
 
 
@@ -45,14 +46,15 @@ class Clients:
         else:
             self.write(node)
 
-    def write(self, node: str) -> Request:
+    def write(self, node: str) -> None:
         """Send a node a new write."""
-        count = len(self._writes) + 1
-        key = f"k{count % self._key_count}"
         client, number = self._next_number()
-        request = self._send(Send(node, client, number, self._service.write(client, number, key, f"v{count}")))
+        self._write(node, client, number, f"k{len(self._writes) % self._key_count}")
+
+    def _write(self, node: str, client: str, number: int, key: str) -> None:
+        value = f"v{len(self._writes) + 1}"
+        request = self._send(Send(node, client, number, self._service.write(client, number, key, value)))
         self._writes.append((request, key))
-        return request
 
     def read(self, node: str, key: str) -> Request:
         """Send a node a new read."""
@@ -63,12 +65,22 @@ class Clients:
         """Send a node an earlier request again."""
         return self._send(Send(node, request.client, request.number, request.message))
 
-    def retry_any(self, node: str) -> Request | None:
-        """Perhaps send a node a recent request without a reply, or a write that must not be executed again."""
-        random = self._random
+    def retry_unanswered(self, node: str) -> Request | None:
+        """Send a node one of the latest requests that have no reply, if there are any."""
         unanswered = [request for request in self.requests if request.answered_at is None]
-        candidates = random.choice((unanswered[-4:], [request for request, _ in self._writes], []))
-        return self.retry(node, random.choice(candidates)) if candidates else None
+        return self.retry(node, self._random.choice(unanswered[-RECENT_REQUESTS:])) if unanswered else None
+
+    def overwrite(self, node: str) -> Request | None:
+        """Let a new client overwrite an acknowledged write, and return that write. A copy of it must have no effect."""
+        acknowledged = [(request, key) for request, key in self._writes if request.answered_at is not None]
+        if not acknowledged:
+            return None
+        # A store that has seen a later request of the same client would recognize the copy by its number alone.
+        latest = {request.client: request for request in self.requests}
+        preferred = [(request, key) for request, key in acknowledged if latest[request.client] is request]
+        request, key = self._random.choice(preferred or acknowledged)
+        self._write(node, self._new_client(), 1, key)
+        return request
 
     def read_acknowledged_keys(self, node: str) -> list[Request]:
         """Send a node reads of the keys that were written last, and of a few others."""
@@ -88,4 +100,8 @@ class Clients:
         if idle and self._random.random() < SAME_CLIENT_CHANCE:
             previous = self._random.choice(idle)
             return previous.client, previous.number + 1
-        return f"c{len(latest) + 1}", 1
+        return self._new_client(), 1
+
+    def _new_client(self) -> str:
+        clients = {request.client for request in self.requests}
+        return f"c{len(clients) + 1}"

@@ -1,7 +1,7 @@
 """The choice of the storage writes after which nodes crash.
 
 A crash at a random moment nearly always follows the most common write, which is also the best-tested one. Instead, each
-trial aims at one or two crash sites, and all sites take turns, however rarely the nodes pass them.
+trial aims at a few crash sites, and all sites take turns, however rarely the nodes pass them.
 """
 
 from __future__ import annotations

@@ -124,11 +124,14 @@ class Director:
     def _campaign(self, favorite: str, group: Group) -> str:
         """Let one member take the lead, and return it. The favorite may be unable to, so others get a turn too."""
         serving_types = self._serving_types()
+        # Some leaders show themselves only when they get a request. The deputy would depose such a favorite unseen.
+        can_recognize = bool(serving_types) and self._known.leaders >= self._known.trials - 1
         deputy = self._random.choice([node for node in group if node != favorite])
         for candidates in ((favorite,), (deputy,), group):
             self._do(Timers(candidates))
             self._do(AwaitLeader(CAMPAIGN_UNITS * self._unit, candidates, serving_types))
-            if self._player.leader or self._victim or not serving_types:
+            self.observed.leaders += bool(self._player.leader)
+            if self._player.leader or self._victim or not can_recognize:
                 break
         return self._player.leader or favorite
 
@@ -272,12 +275,19 @@ class Director:
     def _audit(self, is_first: bool) -> None:
         """Read the acknowledged writes through one majority, which must reply."""
         favorite, group = self._audited_majority(is_first)
+        if self._chance(self._style.restart / 2):  # Now the replies can come only from storage.
+            for node in group:
+                self._do(Restart(node))
         self._do(Connect(group))
         if is_first:
             self._maybe_replay(group)
         leader = self._campaign(favorite, group)
-        if is_first and (request := self._clients.retry_any(leader)):
+        if is_first and self._chance(0.4) and (request := self._clients.retry_unanswered(leader)):
             self._insist([request], group)
+        elif self._chance(0.3) and (request := self._clients.overwrite(leader)):
+            self._do(AwaitReplies(self._unit))
+            self._clients.retry(leader, request)
+            self._do(AwaitReplies(self._unit))
         if not self._player.is_stalled:
             self._insist(self._clients.read_acknowledged_keys(self._player.leader or leader), group)
         self._leaders.append(self._player.leader or leader)

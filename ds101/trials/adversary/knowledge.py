@@ -17,6 +17,7 @@ class Knowledge:
     Attributes:
         trials: The number of trials.
         stalls: The number of trials that reached the deadline for a reply, or the limit on messages.
+        leaders: How often the adversary has recognized a leader by the messages that it sent.
         messages: How often nodes have sent each type of message to each other.
         serving_types: The types that a node sends to its peers when it takes a request, in the order of discovery.
         visits: How often nodes have passed each class of crash sites that follows a storage write.
@@ -25,6 +26,7 @@ class Knowledge:
 
     trials: int = 0
     stalls: int = 0
+    leaders: int = 0
     messages: Counter[str] = field(default_factory=Counter)
     serving_types: dict[str, None] = field(default_factory=dict)
     visits: Counter[CrashSite] = field(default_factory=Counter)
@@ -34,6 +36,7 @@ class Knowledge:
         """Add the observations from other trials."""
         self.trials += other.trials
         self.stalls += other.stalls
+        self.leaders += other.leaders
         self.messages.update(other.messages)
         self.serving_types.update(other.serving_types)
         self.visits.update(other.visits)

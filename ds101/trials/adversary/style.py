@@ -60,7 +60,7 @@ def draw_style(random: Random) -> Style:
     return Style(
         reigns=random.choice((2, 2, 2, 3, 3, 5)),
         ends_with_replay=random.random() < LAST_REPLAY_CHANCE,
-        crash_sites=random.choice((0, 1, 2, 2)),
+        crash_sites=random.choice((0, 2, 2, 3)),
         serve=random.choice((0.4, 0.7, 0.9)),
         cut_off=random.choice((0.2, 0.5, 0.9)),
         max_requests_when_cut_off=random.choice((1, 2, 4, 4, 8)),
