@@ -475,12 +475,15 @@ check("lab13", Leader, seed=seed, size=size)
 #   retry can put a request in the log twice, so you need deduplication, as in lab02. A `Reply` is sent only for a
 #   committed request. A repeated write gets its original result, and a repeated read may also get a newer value.
 # - *Majority availability.* Starting 20 maximum election timeouts after the last fault, and as long as a majority is
-#   running, a client that tries each node in turn receives a `Reply`, even if its request is a retry.
+#   running, a client that tries each node in turn receives a `Reply`, even if its request is a retry. A majority that is
+#   connected but cannot reach the other nodes replies within 60 seconds.
 #
 # A delayed duplicate can be older than its client's latest request. It must not take effect again. The client is no
-# longer waiting for it, so you may send any reply or none. The rules of tasks 1 and 2 still apply to every node. To
-# read each node's copy of the data, the check may make timers expire early and move the other nodes' clocks forward, as
-# if heartbeats had been lost.
+# longer waiting for it, so you may send any reply or none. The rules of tasks 1 and 2 still apply to every node.
+#
+# Some trials are directed by an *adversary*, which keeps changing the leader and the majority, and then reads the data
+# through other nodes. A pass is evidence, not proof: grading uses other seeds, so it can find a rare bug that this check
+# has missed. Add `seeds=5` to the check to search for longer.
 
 
 # %% nbgrader={"grade": false, "grade_id": "store", "locked": false, "schema_version": 3, "solution": true, "task": false}

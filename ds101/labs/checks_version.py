@@ -10,18 +10,18 @@ Stored grades stay current for as long as the version stays the same. Version 1 
 FIRST_VERSION = 1
 VERSIONS = {
     "lab01": 3,
-    "lab02": 4,
-    "lab03": 4,
-    "lab04": 2,
-    "lab05": 3,
-    "lab06": 4,
-    "lab07": 3,
-    "lab08": 5,
-    "lab09": 3,
-    "lab10": 4,
-    "lab11": 5,
-    "lab12": 5,
-    "lab13": 6,
+    "lab02": 5,
+    "lab03": 5,
+    "lab04": 3,
+    "lab05": 4,
+    "lab06": 5,
+    "lab07": 4,
+    "lab08": 6,
+    "lab09": 4,
+    "lab10": 5,
+    "lab11": 6,
+    "lab12": 6,
+    "lab13": 7,
 }
 
 

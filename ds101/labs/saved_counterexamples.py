@@ -63,7 +63,8 @@ class SavedCounterexamples:
     def to_retry(self, properties: Collection[Property]) -> list[Saved]:
         """Return the counterexamples to try before the normal trials, starting with the last one that was explained."""
         entries = [self._entries[path] for path in self._of(properties)] if self._enabled else []
-        return [entry for entry in entries if entry.original]
+        # A run from another version of the checks can be replayed on request, but it must not affect a score.
+        return [entry for entry in entries if entry.original and entry.version == self._version]
 
     def last_line(self, properties: Collection[Property]) -> str:
         """Return the replay line of the most recent failure among these properties.
@@ -117,11 +118,7 @@ class SavedCounterexamples:
         entries = {}
         for path in (path for path, content in files.items() if path == self._path_of(content)):
             with suppress(msgspec.DecodeError, ValueError):
-                entry = msgspec.json.decode(files[path], type=Saved)
-                if entry.version == self._version:
-                    entries[path] = entry
-                else:
-                    self._unlink(path)
+                entries[path] = msgspec.json.decode(files[path], type=Saved)
         return entries
 
     def _write(self, path: Path, content: bytes) -> None:
@@ -136,9 +133,6 @@ class SavedCounterexamples:
 
     def _delete(self, path: Path) -> None:
         del self._entries[path]
-        self._unlink(path)
-
-    def _unlink(self, path: Path) -> None:
         if _in_memory.pop(path, None) is None and self._enabled:
             with suppress(OSError):
                 path.unlink()

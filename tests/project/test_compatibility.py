@@ -187,8 +187,6 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
 def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(recorded: Path, lab, tmp_path, monkeypatch):
     (path,) = recorded.glob(f"{lab}-*.json")
     entry = json.loads(path.read_bytes())
-    # A counterexample from another version of the checks is deleted on purpose, but its format must stay readable.
-    monkeypatch.setitem(VERSIONS, lab, int(entry["version"]))
     monkeypatch.delenv(IGNORE_SAVED)
     shutil.copytree(recorded, tmp_path / FOLDER)
     solution = recorded.parent / f"{lab}.py"
@@ -197,6 +195,9 @@ def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(record
     *_, (replayed, _) = reports(lab, *parts, effort=Effort(replay="last"), saved=saved)
     assert replayed.broken
     assert replayed.findings[entry["title"]].replay == entry["shown"]
+    # Only a counterexample from the current version of the checks is tried first.
+    monkeypatch.setitem(VERSIONS, lab, int(entry["version"]))
+    saved = SavedCounterexamples(find_lab(lab), tmp_path)
     *_, (checked, _) = reports(lab, *parts, only=broken_by(solution), effort=Effort(), saved=saved)
     assert checked.broken
     assert checked.from_saved

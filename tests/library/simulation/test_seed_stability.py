@@ -17,6 +17,8 @@ OTHERS = [pytest.param(version, marks=pytest.mark.extended) for version in VERSI
 # The digest of an election with faults, for seed 7. If it changes, existing seeds produce different runs. Note that in
 # the changelog, and commit the digest that this test prints.
 DIGEST = "3d76b4251d333acc8ba492b73adb2a1e81f2b8dac3f179cff1aa3f2529f50d4c"
+# The digest of the adversary's first trials in lab13. If it changes, so do the checks of every lab that uses it.
+ADVERSARY_DIGEST = "dacd4c7d2fcddc6d"
 
 # These tests depend most on the Python version. Some of them use features that Python 3.11 does not have.
 SAMPLE = [
@@ -49,6 +51,14 @@ def test_a_seed_gives_the_same_bytes_in_every_python_under_every_hash_seed(versi
         process = subprocess.run([python, "-c", command], capture_output=True, text=True, cwd=ROOT, env=environment)
         outputs[hash_seed] = process.stdout.strip() or process.stderr
     assert outputs == dict.fromkeys(outputs, f"{version} {DIGEST}")
+
+
+@pytest.mark.subprocess
+@pytest.mark.parametrize("version", [RUNNING, *OTHERS])
+def test_the_adversary_makes_the_same_decisions_in_every_python(version):
+    command = [interpreter(version), "-m", "tests.support.adversary_digest"]
+    process = subprocess.run(command, capture_output=True, text=True, cwd=ROOT)
+    assert (process.stdout.strip() or process.stderr) == ADVERSARY_DIGEST
 
 
 @pytest.mark.cluster

@@ -1,0 +1,216 @@
+"""The adversary finds bugs from outcomes alone, and its trials replay and shrink like any others."""
+
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from autograder.mutants import alternative, correct_solutions, mutant_named, parts_of
+from ds101 import Call, Cluster, Message, Mistake, Node, Verdict, on
+from ds101.checks.result import first_broken
+from ds101.labs.any_design import accepting_any_design
+from ds101.labs.lab13.analysis.client_history import check_history
+from ds101.labs.lab13.given import Reply, Request
+from ds101.labs.lab13.harness.nodes import nodes_of
+from ds101.labs.lab13.scenarios.services import store
+from ds101.trials import Adversary, Counterexample, Service, Trial, available, first_failure, shrink_trial
+from ds101.trials.script import AwaitReplies, Connect, CrashAt, Insist, Script, Send
+from ds101.trials.trial import trial_from
+
+
+@pytest.fixture(autouse=True)
+def any_design():
+    with accepting_any_design():
+        yield
+
+
+def raft(source):
+    return nodes_of("CompactStore")({"CompactStore": parts_of("lab13", source, "adversary")[-1]})
+
+
+def buggy_raft(name):
+    return raft(mutant_named("lab13", name).source())
+
+
+def trials(count, seed=1):
+    return Adversary(lambda random: store(random, compacts=True), count)(Random(seed))
+
+
+def has_right_outcomes(run):
+    return first_broken(check_history(run), available(run))
+
+
+def events_of(run):
+    return [(event.kind, event.at, event.node, event.type, event.body) for event in run.trace if event.kind != "change"]
+
+
+class Put(Message):
+    number: int
+
+
+class Done(Message):
+    pass
+
+
+class Silent(Node):
+    @on(Put)
+    def put(self, request, client):
+        pass
+
+
+class Echo(Node):
+    @on(Put)
+    def put(self, request, client):
+        self.send(client, Done())
+
+
+def service(**changes):
+    fields = {"nodes": 3, "unit": 1.0, "write": lambda *_: Put(1), "read": lambda *_: Put(0), "replies": [Done]}
+    return lambda random: Service(**fields | changes)
+
+
+def scripted(*steps):
+    return Trial(3, script=Script(("Done",), 1.0, steps))
+
+
+def test_each_trial_replays_exactly_from_its_line_even_without_watching():
+    nodes = nodes_of("CompactStore")({"CompactStore": alternative("lab13", 3)[-1]})
+    kinds = set()
+    for trial in trials(20):
+        run = trial.run(nodes)
+        decoded = trial_from(trial.line(), nodes)
+        assert decoded == trial
+        assert events_of(decoded.run(nodes, watch=False)) == events_of(run)
+        kinds |= {type(step) for step in trial.script.steps}
+    assert CrashAt in kinds
+    assert len(kinds) == 11
+
+
+def test_recording_state_changes_does_not_affect_the_decisions():
+    nodes = raft(correct_solutions("lab13")["reference"])
+    for watched, unwatched in zip(trials(8), trials(8), strict=True):
+        watched.run(nodes)
+        unwatched.run(nodes, watch=False)
+        assert watched.line() == unwatched.line()
+
+
+@pytest.mark.slow
+def test_a_correct_store_passes_every_subsequence_of_a_script():
+    nodes, random = raft(correct_solutions("lab13")["reference"]), Random(1)
+    for trial in trials(15):
+        trial.run(buggy_raft("counts only itself"), watch=False)
+        kept = trial.script.with_steps(step for step in trial.script.steps if random.random() < 0.7)
+        run = replace(trial, script=kept, n=3).run(nodes, watch=False)
+        assert run.error is None
+        assert has_right_outcomes(run).verdict is not Verdict.BROKEN
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("design", ["alternative 3", "pre-vote with a clock", "pre-vote and CheckQuorum"])
+def test_the_leader_changes_whatever_the_timers_are_for(design):
+    nodes = raft(correct_solutions("lab13")[design])
+    for trial in trials(5):
+        run = trial.run(nodes, watch=False)
+        assert len({event.src for event in run.trace if event.type == "AppendEntries"}) > 1
+        assert available(run)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name",
+    [
+        "vote not restored",
+        "always truncates",
+        "commits old entries",
+        "local reads",
+        "snapshot without sessions",
+        "installs in two writes (free-running timer)",
+        "counts a sent snapshot (free-running timer)",
+    ],
+)
+def test_each_tactic_finds_its_bug_from_the_outcomes(name):
+    nodes = buggy_raft(name)
+    runs = (trial.run(nodes, watch=False) for trial in trials(150))
+    assert any(run.error or has_right_outcomes(run).verdict is Verdict.BROKEN for run in runs)
+
+
+@pytest.mark.slow
+def test_a_failure_shrinks_replays_and_opens_in_the_debugger():
+    nodes = buggy_raft("no election restriction")
+    found = first_failure(nodes, check_history, trials(50))
+    shrunk = Counterexample.of(found.trial, nodes, check_history, safety=True, most_runs=80)
+    assert len(shrunk.trial.script.steps) <= 15 < len(found.trial.script.steps)
+    assert Counterexample.replay(shrunk.line(), nodes, check_history)
+    assert not Counterexample.replay(shrunk.line(), raft(correct_solutions("lab13")["reference"]), check_history)
+    assert shrunk.debug().leads
+
+
+def test_a_store_is_unavailable_only_after_the_whole_deadline_even_when_shrunk():
+    found = first_failure(Silent, available, Adversary(service(), 1)(Random(1)))
+    assert found.verdict is Verdict.BROKEN
+    shrunk = shrink_trial(found.trial, Silent, available, most_runs=60)
+    assert [type(step) for step in shrunk.script.steps] == [Send, Insist]
+    (audit,) = shrunk.run(Silent).audits
+    assert audit.ended - audit.began >= 60
+
+
+def test_a_store_that_keeps_stalling_is_not_waited_for_again():
+    runs = [trial.run(Silent) for trial in Adversary(service(), 5)(Random(1))]
+    assert [available(run).verdict for run in runs] == 3 * [Verdict.BROKEN] + 2 * [Verdict.INCONCLUSIVE]
+
+
+def test_a_minority_never_has_to_reply():
+    run = scripted(Send("n1", "ada", 1, Put(1)), Insist(60.0, ("n1",), ("ada",))).run(Silent)
+    assert available(run).verdict is Verdict.INCONCLUSIVE
+
+
+def test_a_client_sends_its_next_request_only_after_a_reply():
+    trial = scripted(Connect(("n1",)), Send("n1", "ada", 1, Put(1)), AwaitReplies(1.0), Send("n1", "ada", 2, Put(2)))
+    assert len(trial.run(Silent).history) == 1
+    assert len(trial.run(Echo).history) == 2
+
+
+def test_an_exception_in_a_request_handler_breaks_the_trial_and_replays():
+    class Failing(Node):
+        @on(Put)
+        def put(self, request, client):
+            raise KeyError(request.number)
+
+    found = first_failure(Failing, available, Adversary(service(), 1)(Random(1)))
+    assert "KeyError" in found.answer.headline
+    assert Counterexample.replay(found.trial.line(), Failing, available)
+
+
+def test_nodes_can_have_names_and_classes_of_their_own():
+    nodes = {"a": Echo, "b": Echo, "c": Silent}
+    assert first_failure(nodes, available, Adversary(service(nodes=list(nodes)), 3)(Random(1)))
+
+
+@pytest.mark.parametrize(
+    ("changes", "message"),
+    [
+        ({"nodes": 2}, "at least 3"),
+        ({"nodes": ["a", "a", "b"]}, "different names"),
+        ({"unit": 0}, "above 0"),
+        ({"deadline": -1}, "above 0"),
+        ({"write": Request}, "Use a function"),
+        ({"read": lambda key: Put(0)}, "client, number, key"),
+        ({"replies": Reply}, "Use a list"),
+        ({"replies": []}, "Use a list"),
+        ({"read": lambda *_: "get", "write": lambda *_: "put"}, "Message"),
+    ],
+)
+def test_an_invalid_service_is_refused(changes, message):
+    with pytest.raises(Mistake, match=message):
+        first_failure(Echo, available, Adversary(service(**changes), 1)(Random(1)))
+
+
+def test_a_script_excludes_a_workload():
+    with pytest.raises(Mistake, match="cannot also have"):
+        replace(scripted(), workload={"ada": [Call("n1", Put(1))]}).run(Echo)
+
+
+@pytest.mark.cluster
+def test_a_script_cannot_run_on_real_processes():
+    with pytest.raises(Mistake, match="only in a simulation"):
+        scripted().run(Echo, Cluster)
