@@ -23,13 +23,14 @@ from ds101.trace import Trace
 from ds101.trials.arguments import check_count, check_number, invalid
 from ds101.trials.evaluation import Check, evaluate, trial_check
 from ds101.trials.evidence import Evidence, evidence_of
+from ds101.trials.fault_timeline import Span
 from ds101.trials.ordering import ordering_of, replayed_ordering
 from ds101.trials.reductions import ANY_SIZE, ShrinkRules, check_rules
 from ds101.trials.search import first_failure
 from ds101.trials.shrink_budget import MAX_RUNS, ShrinkBudget
 from ds101.trials.shrinking import Shown, Shrinker, whole_trace
 from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial, trial_from
-from ds101.trials.truncation import truncate_at_violation
+from ds101.trials.truncation import excerpt, truncate_at_violation
 from ds101.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -139,6 +140,8 @@ class Counterexample:
             replay_code = replay_line("ds101.trials", "Counterexample.replay", *arguments, **options)
         answer = self.answer if self else self._answer_with_evidence()
         trace = self.run.trace
+        if self.trial.script is not None and isinstance(answer.evidence, Span):
+            trace = excerpt(trace, answer.evidence)  # Most of a long wait for a reply only repeats itself.
         return replace(answer, steps=steps_of(trace), draw=picture_of(trace), replay=replay_code, trace=trace)
 
     told = explain  # The name in earlier releases.

@@ -137,11 +137,14 @@ def evidence_of(trial: Trial, run: Run) -> Evidence:
             steps += event.node in run.classes
         elif event.kind != "send" and (kind := _injected_fault(event)):
             faults[kind.value] += 1
+    replies = [operation.reply for operation in run.history if operation.outcome == "ok"]
+    if trial.script is not None:  # A redirect completes nothing.
+        replies = list(filter(trial.script.is_reply, replies))
     scheduled = (action_of(step.verb).kind for step in trial.faults.steps)
     return Evidence(
         trials=1,
         operations=len(run.history),
-        completed=sum(operation.outcome == "ok" for operation in run.history),
+        completed=len(replies),
         steps=steps,
         faults=dict(sorted(faults.items())),
         declared_faults=_distinct([*trial.declared.fault_kinds, *filter(None, scheduled)]),

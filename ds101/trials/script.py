@@ -16,9 +16,11 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
+from ds101.errors import Mistake
 from ds101.model.messages import TypeRegistry, encode
 from ds101.units import Seconds
 
+LATEST = -1
 ABBREVIATION = 1 / 16  # The share of a deadline that is enough to study a store that is known to be stuck.
 
 
@@ -62,7 +64,7 @@ class CrashAt(_Step, frozen=True):
 class Redeliver(_Step, frozen=True):
     """Deliver an old message again. `index` counts the distinct messages of its type on its link, oldest first.
 
-    Any other index, such as -1, stands for the latest of them.
+    Any other index, such as `LATEST`, stands for the latest of them.
     """
 
     src: str
@@ -141,13 +143,19 @@ class Script:
             return self.with_steps([*self.steps[:-1], replace(last, seconds=ABBREVIATION * last.seconds)])
         return self
 
+    def is_reply(self, response: object) -> bool:
+        """Return whether a response completes its request."""
+        return any(base.__name__ in self.replies for base in type(response).__mro__)
+
     @property
     def requests(self) -> int:
         """The number of requests, without their retries."""
         return len({(step.client, step.number) for step in self.steps if isinstance(step, Send)})
 
     def as_json(self) -> list[Any]:
-        """Return the script as data for a replay line."""
+        """Return the script as data for a replay line, or raise `Mistake` if it has no steps yet."""
+        if self.director is not None:
+            raise Mistake("This trial has no line yet, because the adversary chooses its steps when it first runs.")
         return [self.replies, self.retry_interval, [_with_request(step, encode) for step in self.steps]]
 
     @classmethod

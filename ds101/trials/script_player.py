@@ -70,7 +70,7 @@ class ScriptPlayer:
         self._error: NodeError | None = None
         self._connected = self._punctual = world.nodes
         self._losses: list[ActiveFault] = []
-        self._planned_crashes: dict[tuple[str, CrashSite], int] = {}  # The number of visits left to skip.
+        self._planned_crashes: dict[tuple[str, CrashSite], int] = {}  # The visits to skip. It is negative once done.
         self._visits = Counter[tuple[str, CrashSite]]()  # During the current step.
         self._has_crashed = False  # Whether a node has crashed inside a handler during the current step.
         self._awaited: steps.AwaitLeader | None = None
@@ -185,17 +185,16 @@ class ScriptPlayer:
     def crashes_at(self, node: str, site: CrashSite) -> bool:
         """Return whether a node that has reached a crash site must crash there. This is the run's crash probe."""
         key = node, site
-        if self._planned_crashes.get(key):
+        if key in self._planned_crashes:
+            crashes = self._planned_crashes[key] == 0
             self._planned_crashes[key] -= 1
-            return False
-        if self._planned_crashes.pop(key, None) is None:
-            if not self.on_site(node, site):
-                self._visits[key] += 1
-                return False
-            # A replay must know about the crash before the step in which it happens.
-            self.performed.insert(-1, steps.CrashAt(node, site, self._visits[key]))
-        self._has_crashed = True
-        return True
+        else:
+            crashes = self.on_site(node, site)
+            if crashes:  # A replay must know about the crash before the step in which it happens.
+                self.performed.insert(-1, steps.CrashAt(node, site, self._visits[key]))
+            self._visits[key] += 1
+        self._has_crashed |= crashes
+        return crashes
 
     # Clients
 
@@ -221,7 +220,7 @@ class ScriptPlayer:
     def _receive(self, request: Request, call: PendingCall) -> None:
         if isinstance(error := call.reply.exception(), NodeError):
             self._error = self._error or error
-        elif type(call.operation.reply).__name__ in self._script.replies and request.answered_at is None:
+        elif self._script.is_reply(call.operation.reply) and request.answered_at is None:
             request.answered_at = self._replied_at = self.world.now
             self.leader = call.operation.node
 
@@ -264,8 +263,12 @@ class ScriptPlayer:
         progress_at = began
         turns = cycle(nodes)
         node = next(turns)
-        while (waiting := _unanswered(requests)) and (waited := self.world.now - progress_at) < step.seconds:
+        while waiting := _unanswered(requests):
             request = waiting[0]
+            waited = self.world.now - progress_at
+            if waited >= step.seconds:
+                self.audits.append(Audit(nodes, began, self.world.now, unanswered=request.message))
+                return
             self._attempt(request, node)
             # Clients back off, because a leader that cannot commit would otherwise collect hundreds of retries.
             self._run(self._script.retry_interval + BACKOFF * waited, partial(_is_answered, request))
@@ -273,7 +276,7 @@ class ScriptPlayer:
                 progress_at = self.world.now
             else:
                 node = next(turns)
-        self.audits.append(Audit(nodes, began, self.world.now, waiting[0].message if waiting else None))
+        self.audits.append(Audit(nodes, began, self.world.now, unanswered=None))
 
     def _end_faults_among(self, nodes: tuple[str, ...]) -> None:
         self._planned_crashes.clear()

@@ -9,14 +9,15 @@ from ds101.trials.script import Connect, Insist, Redeliver, Restart, Script, Sen
 
 
 def without_one_piece(script: Script) -> Iterator[Script]:
-    """Yield scripts that lack a part of the end, all steps of a kind, the steps under one partition, or a client."""
+    """Yield scripts that lack the end, all steps of a kind, the beginning, one partition's steps, or a client."""
     steps = script.steps
     starts = [index for index, step in enumerate(steps) if isinstance(step, Connect)]
     periods = list(pairwise([*starts, len(steps)]))
-    pieces: list[range | list[int]] = [range(begin, len(steps)) for begin in starts[len(starts) // 2 :: 2]]
+    late_starts = starts[len(starts) // 2 :: 2]
+    pieces: list[range | list[int]] = [range(begin, len(steps)) for begin in late_starts]
     for kind in (Redeliver, Restart, Insist):
         pieces.append([index for index, step in enumerate(steps) if isinstance(step, kind)])
-    # A failure that needs none of the earlier history loses the most with the longest prefix.
+    # Many failures need none of the earlier history, so the longest beginning is tried first.
     pieces += [range(begin) for begin in reversed(starts[1::2])]
     pieces += [range(begin, end) for begin, end in reversed(periods)]
     for client in dict.fromkeys(step.client for step in steps if isinstance(step, Send)):

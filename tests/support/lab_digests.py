@@ -128,6 +128,8 @@ def plain(value: Any) -> Any:
         case type():
             return value.__name__ if issubclass(value, Message) else "class"
         case Trial():  # The format of its line is fixed, but the compressed bytes depend on the version of zlib.
+            if value.script is not None:  # The adversary chooses the steps in a run. `adversary_digest.py` covers them.
+                value = dataclasses.replace(value, script=value.script.with_steps(()))
             text = zlib.decompress(base64.urlsafe_b64decode(value.line() + "=="))
             return plain(json.dumps(json.loads(text, parse_float=_rounded), sort_keys=True).encode())
         case Message():  # Students and replay lines know a message by its name.

@@ -95,6 +95,8 @@ class SimulationStage(TrialStage):
 
     def failure(self, trial: Trial, result: CheckResult, run: Run | None) -> SimulatedFailure:
         """Return the failure of a trial."""
+        if run is None and trial.script is not None:  # The adversary has recorded nothing.
+            trial = replace(trial, script=trial.script.with_steps(()))
         return SimulatedFailure(self, trial, result, run)
 
     def repeat(self, prop: Property, nodes: Nodes, line: ReplayLine) -> tuple[CheckResult, Trace]:

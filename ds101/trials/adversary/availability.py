@@ -25,4 +25,11 @@ def available(run: Run) -> CheckResult:
         f"From {audit.began:.3f} s on, {join_names(audit.nodes)} were connected and had no faults. A client sent "
         f"{audit.unanswered!r} to each of them in turn, and was still waiting {waited:.0f} s later."
     )
+    responses = {
+        type(operation.reply).__name__
+        for operation in run.history
+        if operation.request == audit.unanswered and operation.began >= audit.began and operation.outcome == "ok"
+    }
+    if responses:
+        headline += f" It received only {join_names(sorted(responses))}, which does not complete a request."
     return replace(broken(headline, evidence=Span(0.0, audit.began + min(waited, SHOWN_SECONDS))), sentence=sentence)

@@ -84,7 +84,7 @@ class Clients:
 
     def read_acknowledged_keys(self, node: str) -> list[Request]:
         """Send a node reads of the keys that were written last, and of a few others."""
-        keys = self.acknowledged_keys() or ["k0"]
+        keys = self.acknowledged_keys() or ["k0"]  # Even a store without data must reply.
         latest, others = keys[:LATEST_KEYS], keys[LATEST_KEYS:]
         chosen = latest + self._random.sample(others, min(OTHER_KEYS, len(others)))
         return [self.read(node, key) for key in chosen]

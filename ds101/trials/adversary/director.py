@@ -6,8 +6,11 @@ connects a majority, usually a bare one, and lets one member take the lead. That
 off, and receives some more. A final *audit* reads the acknowledged writes through up to three other majorities.
 
 The director never looks at a node's attributes, its stored values or the fields of its messages. It favors a node by
-postponing the timers of all others, whatever those timers are for. It recognizes a leader as a node that sends the
-types of message that nodes send when they take a request. If the protocol has no leader, that wait simply times out.
+postponing the timers of all others, whatever those timers are for. To recognize a leader, it learns the *serving
+types*, which are the types of message that a request makes a node send to its peers. If leaders do not send those on
+their own, it looks for the node that answers a read.
+
+The chances in this file are not critical. They only keep any one order of the tactics from dominating.
 """
 
 from __future__ import annotations
@@ -22,12 +25,24 @@ from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type, replays_of_one_type, replays_since
 from ds101.trials.adversary.service import Service
 from ds101.trials.adversary.style import draw_style
-from ds101.trials.script import AwaitLeader, AwaitReplies, Connect, Insist, Lose, Redeliver, Restart, Timers, Wait
+from ds101.trials.script import (
+    LATEST,
+    AwaitLeader,
+    AwaitReplies,
+    Connect,
+    Insist,
+    Lose,
+    Redeliver,
+    Restart,
+    Timers,
+    Wait,
+)
 from ds101.trials.script_player import Request, ScriptPlayer
 
 MAX_REQUESTS = 24  # No reign begins once the clients have made this many requests.
 CAMPAIGN_UNITS = 3.0  # A timer that tests a flag can take two periods to notice a silence, and a first try can fail.
 MAX_DUEL_ROUNDS = 3
+UNUSED_KEY = "probe"
 MAX_STALLS = 3  # Waiting for the deadline is slow, so later trials test only the safety of a store that keeps stalling.
 
 Group = tuple[str, ...]
@@ -123,17 +138,40 @@ class Director:
 
     def _campaign(self, favorite: str, group: Group) -> str:
         """Let one member take the lead, and return it. The favorite may be unable to, so others get a turn too."""
-        serving_types = self._serving_types()
-        # Some leaders show themselves only when they get a request. The deputy would depose such a favorite unseen.
-        can_recognize = bool(serving_types) and self._known.leaders >= self._known.trials - 1
         deputy = self._random.choice([node for node in group if node != favorite])
-        for candidates in ((favorite,), (deputy,), group):
-            self._do(Timers(candidates))
-            self._do(AwaitLeader(CAMPAIGN_UNITS * self._unit, candidates, serving_types))
-            self.observed.leaders += bool(self._player.leader)
-            if self._player.leader or self._victim or not can_recognize:
+        turns = [(favorite,), (deputy,), group]
+        if not self._known.recognitions.usually_succeed or not self._serving_types():
+            # Such a leader shows itself only when it gets a request, so the deputy would depose the favorite unseen.
+            return self._await_leader(turns[0]) or self._find_leader_by_request(favorite, group)
+        leader = ""
+        for candidates in turns:
+            leader = self._await_leader(candidates)
+            if self._victim:
+                return leader or favorite
+            if leader:
                 break
-        return self._player.leader or favorite
+        self.observed.recognitions.record(bool(leader))
+        return leader or favorite
+
+    def _await_leader(self, candidates: Group) -> str:
+        self._do(Timers(candidates))
+        self._do(AwaitLeader(CAMPAIGN_UNITS * self._unit, candidates, self._serving_types()))
+        return self._player.leader
+
+    def _find_leader_by_request(self, favorite: str, group: Group) -> str:
+        """Return the member that answers a read. A read can repair damage, so it is left out if any node can lead."""
+        if self._victim or self._known.probes.are_predictable or not self._known.trials:
+            return favorite
+        probe = self._clients.read(favorite, UNUSED_KEY)
+        self._do(AwaitReplies(self._unit / 2))
+        self.observed.probes.record(probe.answered_at is not None)
+        if probe.answered_at is None:
+            self._await_leader(group)
+        for node in group:
+            if probe.answered_at is None and not self._victim:
+                self._clients.retry(node, probe)
+                self._do(AwaitReplies(self._unit / 2))
+        return favorite if probe.answered_at is None else self._player.leader
 
     def _meet_predecessor(self, leader: str, group: Group) -> None:
         """Connect the leader to the previous one, whose history it has to overwrite."""
@@ -204,7 +242,8 @@ class Director:
             if self._chance(0.3 if node in rivals else 0.7):
                 self._do(Restart(node))
         self._restart_crashed_nodes()
-        self._replay([Redeliver(*link, -1) for link in campaign if link[2] not in self._serving_types()])
+        serving_types = self._serving_types()
+        self._replay([Redeliver(src, dst, name, LATEST) for src, dst, name in campaign if name not in serving_types])
         self._do(Wait(2 * self._round_trip))
         voters = self._all_except(*rivals)[: self._majority - 1]
         self._do(Lose(()))

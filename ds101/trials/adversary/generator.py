@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from random import Random
 
-from ds101.errors import MessageStorm
+from ds101.errors import MessageStorm, Mistake
 from ds101.trials.adversary.director import Director
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.service import Service, check_service
@@ -63,6 +63,12 @@ class Adversary:
 
 
 def _direct(service: Service, knowledge: Knowledge, seed: int, player: ScriptPlayer) -> None:
+    if sorted(service.names) != sorted(player.world.nodes):
+        declared, running = ", ".join(service.names), ", ".join(player.world.nodes)
+        raise Mistake(
+            f"The service has the nodes {declared}, but the trial runs {running}. "
+            "List every node in `nodes`, and pass a dict with the class of each one."
+        )
     director = Director(service, knowledge, Random(f"{seed}/adversary"), player)
     try:
         director.play()

@@ -12,6 +12,7 @@ from ds101.trials.system import node_names
 from ds101.units import Seconds
 
 MIN_NODES = 3  # With fewer nodes, a majority excludes nobody.
+MIN_DEADLINE_UNITS = 20  # Several elections in a row can fail.
 NODES_REMEDY = f"Use a number of at least {MIN_NODES}, or a list with that many different names."
 REPLIES_REMEDY = "Use a list of the message classes that complete a request, such as [Reply]."
 
@@ -27,7 +28,7 @@ class Service:
         read: Builds the request that reads a key, from the client, the request's number and the key.
         replies: The types of message that complete a request. After any other response, the client tries again.
         settings: Constants that are stored in the trial and passed to the function that builds the nodes.
-        deadline: How long a connected majority may take to reply.
+        deadline: How long a connected majority may take to reply. It must be at least 20 units.
     """
 
     nodes: int | Sequence[str]
@@ -61,6 +62,10 @@ def check_service(service: object) -> None:
             raise invalid("nodes", service.nodes, NODES_REMEDY)
     check_number("unit", service.unit, positive=True)
     check_number("deadline", service.deadline, positive=True)
+    if service.deadline < MIN_DEADLINE_UNITS * service.unit:
+        raise invalid(
+            "deadline", service.deadline, f"A correct store needs it to be at least {MIN_DEADLINE_UNITS} units."
+        )
     check_function("write", service.write, "Use a function, as in lambda client, number, key, value: Put(...).", 4)
     check_function("read", service.read, "Use a function, as in lambda client, number, key: Get(...).", 3)
     check_list("replies", service.replies, type, REPLIES_REMEDY)

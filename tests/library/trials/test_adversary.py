@@ -1,5 +1,6 @@
 """The adversary finds bugs from outcomes alone, and its trials replay and shrink like any others."""
 
+from collections import Counter
 from dataclasses import replace
 from random import Random
 
@@ -181,6 +182,48 @@ def test_an_exception_in_a_request_handler_breaks_the_trial_and_replays():
     assert Counterexample.replay(found.trial.line(), Failing, available)
 
 
+class Redirect(Message):
+    pass
+
+
+class Stored(Done):
+    pass
+
+
+class FixedLeader(Node):
+    """Only n2 replies, and it shows no sign of being the leader."""
+
+    @on(Put)
+    def put(self, request, client):
+        self.send(client, Stored() if self.id == "n2" else Redirect())
+
+
+def test_a_leader_that_sends_nothing_on_its_own_is_found_by_a_request():
+    runs = [trial.run(FixedLeader) for trial in Adversary(service(deadline=20), 30)(Random(1))]
+    writes = [call for run in runs[5:] for call in run.history if call.request == Put(1)]
+    counts = Counter(call.node for call in writes)
+    assert counts["n2"] > 1.5 * max(counts["n1"], counts["n3"])  # A third of the majorities lack n2.
+
+
+def test_a_subclass_of_a_reply_completes_a_request_but_a_redirect_does_not():
+    trial = scripted(Send("n1", "ada", 1, Put(1)), Insist(60.0, ("n1", "n2", "n3"), ("ada",)))
+    found = first_failure(FixedLeader, available, [trial])
+    assert found
+    assert (found.evidence.completed, found.evidence.operations) == (1, 3)
+
+
+def test_the_report_of_a_stall_names_the_responses_and_ends_soon_after_the_last_fault():
+    trial = scripted(Send("n1", "ada", 1, Put(1)), Insist(60.0, ("n1", "n3"), ("ada",)))
+    result = Counterexample.as_it_is(trial, FixedLeader, available).explain()
+    assert "It received only Redirect" in result.headline
+    assert result.trace[-1].at <= 2
+
+
+def test_a_trial_has_no_line_before_it_has_run():
+    with pytest.raises(Mistake, match="when it first runs"):
+        next(trials(1)).line()
+
+
 def test_nodes_can_have_names_and_classes_of_their_own():
     nodes = {"a": Echo, "b": Echo, "c": Silent}
     assert first_failure(nodes, available, Adversary(service(nodes=list(nodes)), 3)(Random(1)))
@@ -193,6 +236,8 @@ def test_nodes_can_have_names_and_classes_of_their_own():
         ({"nodes": ["a", "a", "b"]}, "different names"),
         ({"unit": 0}, "above 0"),
         ({"deadline": -1}, "above 0"),
+        ({"deadline": 1}, "at least 20 units"),
+        ({"nodes": ["a", "b", "c"]}, "class of each one"),
         ({"write": Request}, "Use a function"),
         ({"read": lambda key: Put(0)}, "client, number, key"),
         ({"replies": Reply}, "Use a list"),
