@@ -219,7 +219,7 @@ class Director:
             return
         size = len(self._nodes) - self._majority if self._chance(0.75) else 1
         self._do(Connect((leader, *self._all_except(leader))[:size]))
-        for _ in range(self._random.randint(1, self._style.max_requests_when_cut_off)):
+        for _request in range(self._random.randint(1, self._style.max_requests_when_cut_off)):
             self._clients.send_any(leader, read_chance=0.15)
         self._do(Wait(self._round_trip))
         if self._chance(self._style.replay):  # Old acknowledgments may make up for the missing nodes.
