@@ -256,13 +256,14 @@ def test_entries_inside_a_snapshot_may_be_acknowledged_with_either_index(index: 
 
 
 def test_a_reply_must_match_the_committed_log_unless_the_client_has_moved_on() -> None:
-    def error(*exchanges: tuple[Any, ...]) -> str:
-        return Monitor(led(*STORED, *exchanges)).result(Rule.REPLY).headline
+    def error(*exchanges: tuple[Any, ...], group: Rule = Rule.REPLY) -> str:
+        return Monitor(led(*STORED, *exchanges)).result(group).headline
 
     write, later = Request("ada", 1, "x", "a"), Request("ada", 2, "x")
     assert not error(("ada.1", "n1", write, Reply("a")))
     assert "gives 'a'" in error(("ada.1", "n1", write, Reply(None)))
-    assert "before that request was committed" in error(("ada.1", "n1", later, Reply("a")))
+    assert "before that request was committed" in error(("ada.1", "n1", later, Reply("a")), group=Rule.TECHNIQUE)
+    assert "before that request was committed" in error(("ada.1", "n1", Request("ada", 2, "x", "b"), Reply("b")))
     assert not error(("ada.1", "n1", later), ("ada.2", "n1", write, Reply(None)))
 
 
