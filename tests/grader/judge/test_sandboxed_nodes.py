@@ -1,7 +1,9 @@
 """A node behaves the same in a sandbox as in a notebook, in a simulation and under the model checker."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from fractions import Fraction
+from itertools import islice
+from random import Random
 from typing import Any
 
 import pytest
@@ -13,6 +15,8 @@ from autograder.mutants import reference
 from ds101 import Call, Node, NodeError, Simulation, on
 from ds101.explorer import explore
 from ds101.labs.lab12 import HeartbeatDue, Member, RequestVote, Vote
+from ds101.labs.lab13.stages import COMPACT_ADVERSARY
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.student_nodes import Measure, measurable
 from ds101.trace import Trace
 from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
@@ -67,6 +71,17 @@ def test_a_sandboxed_simulation_produces_an_identical_trace(pool: Any, count: Ca
 def test_the_trace_is_identical_when_nodes_share_sandboxes(pool: Any) -> None:
     store = reference("lab13")[2]
     assert trace_with_faults(pool("lab13", store)["Store"], 1, n=12).text() == trace_with_faults(store, 1, n=12).text()
+
+
+def test_the_adversary_makes_the_same_decisions_against_sandboxed_nodes(pool: Any) -> None:
+    def lines(parts: Any) -> Iterator[str]:
+        for trial in islice(COMPACT_ADVERSARY.trials(Random(1), 1), 10):
+            COMPACT_ADVERSARY.run(nodes_for(COMPACT_ADVERSARY, parts), trial)
+            assert trial.operations
+            yield trial.line()
+
+    store = reference("lab13")[3]
+    assert list(lines(pool("lab13", store))) == list(lines({"CompactStore": store}))
 
 
 def test_the_trace_is_identical_when_nodes_are_cached_only_while_idle(pool: Any) -> None:
