@@ -69,7 +69,7 @@ class Director:
         self._leaders: list[str] = []
         self._victim = ""  # A node that has crashed inside a handler, which ends the current reign.
         self._may_crash = False
-        self._sent: list[Envelope] = []  # Since the latest duel began.
+        self._sent: list[Envelope] = []  # A tactic clears this list to see what the nodes send next.
         player.on_send = self._observe_send
         player.on_site = self._crashes_at
 
@@ -97,7 +97,7 @@ class Director:
     def _reign(self) -> None:
         favorite, group = self._next_majority()
         for node in self._nodes:
-            # A leader that restarts forgets its stale beliefs, which are just as likely to reveal a bug.
+            # Recent leaders restart less often, because their stale beliefs also reveal bugs.
             if self._chance(self._style.restart * (0.4 if node in self._leaders[-2:] else 1)):
                 self._do(Restart(node))
         self._do(Connect(group))
