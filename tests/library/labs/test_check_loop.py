@@ -235,7 +235,8 @@ def test_concurrent_checks_keep_each_others_counterexamples_up_to_a_limit(folder
 @pytest.mark.slow
 def test_a_stuck_handler_is_not_retried_but_can_be_replayed(folder):
     with handler_timeout(0.25, again=0.25):
-        unique(Looping)
+        # The watchdog would take the helper `unique` for a stuck handler, and interrupt the check at random places.
+        check("lab97", Looping, only="unique")
     saved = SavedCounterexamples(LAB, folder.parent)
     assert not saved.to_retry([UNIQUE])
     assert saved.last_line([UNIQUE])
