@@ -32,7 +32,8 @@ def _find_stickiness(run: Run) -> Sighting | None:
     terms: dict[str, int] = {}  # The term of each node's latest message.
     heartbeats: dict[str, Event] = {}  # The latest one that each node has sent or received since it last campaigned.
     sighting = None
-    has_adopted = False  # A solution that never adopts a candidate's term has a bug instead.
+    has_adopted = False
+    has_ignored_without_leader = False
     for handler in run.analysis(handler_runs):
         trigger, node = handler.trigger, handler.trigger.node
         if issubclass(run.classes[node], HarnessPeer):
@@ -47,10 +48,15 @@ def _find_stickiness(run: Run) -> Sighting | None:
         elif trigger.type == "RequestVote" and (term := trigger.body["term"]) > earlier_term:
             if terms.get(node) == term:
                 has_adopted = True
-            elif sighting is None and node in heartbeats and not _crashed_in(run, trigger):
+            elif _crashed_in(run, trigger):
+                continue
+            elif node not in heartbeats:
+                has_ignored_without_leader = True
+            elif sighting is None:
                 headline = f"{node} knew of a leader, and it did not consider {trigger.src}'s request for term {term}."
                 sighting = Sighting(headline, Span(heartbeats[node].at, trigger.at))
-    return sighting if has_adopted else None
+    # A solution that never adopts a candidate's term has a bug instead, which shows only while it has no leader.
+    return None if has_ignored_without_leader and not has_adopted else sighting
 
 
 def _crashed_in(run: Run, trigger: Event) -> bool:
