@@ -48,6 +48,7 @@ class ScriptPlayer:
     Attributes:
         performed: The steps so far.
         requests: The requests so far, by client and number.
+        latest: The most recent request of each client.
         audits: The outcome of each `Insist` step.
         leader: The node that ended the latest `AwaitLeader` step or replied most recently, if any.
         on_send: Called for each message between nodes.
@@ -58,19 +59,20 @@ class ScriptPlayer:
         self.world, self._script = world, script
         self.performed: list[Step] = []
         self.requests: dict[tuple[str, int], Request] = {}
+        self.latest: dict[str, Request] = {}
         self.audits: list[Audit] = []
         self.leader = ""
         self.on_send: SendListener = lambda envelope, trigger: None
         self.on_site: CrashProbe = lambda node, site: False
         self._engine = world._simulated
         self._engine.network.on_send = self._observe_send
-        self._latest: dict[str, Request] = {}  # By client.
         self._recent_calls: list[PendingCall] = []
         self._replied_at: Seconds = -1.0
         self._error: NodeError | None = None
         self._connected = self._punctual = world.nodes
         self._losses: list[ActiveFault] = []
-        self._planned_crashes: dict[tuple[str, CrashSite], int] = {}  # The visits to skip. It is negative once done.
+        # Each value is the number of visits to skip, and it becomes negative once the crash has happened.
+        self._planned_crashes: dict[tuple[str, CrashSite], int] = {}
         self._visits = Counter[tuple[str, CrashSite]]()  # During the current step.
         self._has_crashed = False  # Whether a node has crashed inside a handler during the current step.
         self._awaited: steps.AwaitLeader | None = None
@@ -203,19 +205,18 @@ class ScriptPlayer:
             return
         request = self.requests.get((step.client, step.number))
         if request is None:
-            previous = self._latest.get(step.client)
+            previous = self.latest.get(step.client)
             if previous is not None and (previous.answered_at is None or previous.number > step.number):
                 return
             request = Request(step.client, step.number, step.request)
-            self.requests[step.client, step.number] = self._latest[step.client] = request
+            self.requests[step.client, step.number] = self.latest[step.client] = request
         self._attempt(request, step.node)
 
-    def _attempt(self, request: Request, node: str) -> PendingCall:
+    def _attempt(self, request: Request, node: str) -> None:
         """Send a request to a node. The call never times out, so a late reply counts too."""
         call = self.world.client(request.client).start(node, request.message)
         call.when_done(partial(self._receive, request, call))
         self._recent_calls.append(call)
-        return call
 
     def _receive(self, request: Request, call: PendingCall) -> None:
         if isinstance(error := call.reply.exception(), NodeError):
@@ -254,7 +255,7 @@ class ScriptPlayer:
 
     def _insist(self, step: steps.Insist) -> None:
         nodes = tuple(node for node in step.nodes if node in self.world.nodes)
-        requests = [self._latest[client] for client in step.clients if client in self._latest]
+        requests = [self.latest[client] for client in step.clients if client in self.latest]
         if not requests or 2 * len(nodes) <= len(self.world.nodes):
             return
         began = self.world.now

@@ -31,5 +31,5 @@ def available(run: Run) -> CheckResult:
         if operation.request == audit.unanswered and operation.began >= audit.began and operation.outcome == "ok"
     }
     if responses:
-        headline += f" It received only {join_names(sorted(responses))}, which does not complete a request."
+        headline += f" It received only {join_names(sorted(responses))}. Such a response does not complete a request."
     return replace(broken(headline, evidence=Span(0.0, audit.began + min(waited, SHOWN_SECONDS))), sentence=sentence)

@@ -23,7 +23,7 @@ class Clients:
         self._service, self._random, self._player = service, random, player
         self._key_count = random.choice(KEY_COUNTS)
         self._retry_chance = random.choice(RETRY_CHANCES)
-        self._writes: list[tuple[Request, str]] = []  # Each has its key.
+        self._writes: list[tuple[Request, str]] = []  # Each write is paired with its key.
 
     @property
     def requests(self) -> list[Request]:
@@ -76,7 +76,7 @@ class Clients:
         if not acknowledged:
             return None
         # A store that has seen a later request of the same client would recognize the copy by its number alone.
-        latest = {request.client: request for request in self.requests}
+        latest = self._player.latest
         preferred = [(request, key) for request, key in acknowledged if latest[request.client] is request]
         request, key = self._random.choice(preferred or acknowledged)
         self._write(node, self._new_client(), 1, key)
@@ -95,13 +95,11 @@ class Clients:
 
     def _next_number(self) -> tuple[str, int]:
         """Choose a client that is not waiting for a reply, and return it with the number of its next request."""
-        latest = {request.client: request for request in self.requests}
-        idle = [request for request in latest.values() if request.answered_at is not None]
+        idle = [request for request in self._player.latest.values() if request.answered_at is not None]
         if idle and self._random.random() < SAME_CLIENT_CHANCE:
             previous = self._random.choice(idle)
             return previous.client, previous.number + 1
         return self._new_client(), 1
 
     def _new_client(self) -> str:
-        clients = {request.client for request in self.requests}
-        return f"c{len(clients) + 1}"
+        return f"c{len(self._player.latest) + 1}"

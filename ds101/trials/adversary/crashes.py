@@ -12,7 +12,7 @@ from ds101.simulation.crash_probe import CrashSite
 from ds101.trials.adversary.knowledge import Knowledge, site_class
 
 TWO_WRITES_WEIGHT = 10  # A site between two writes gets this many turns for each turn of another site.
-EXPECTED_CHANCES = 3  # The chance per visit is such that an average trial would crash at a site this many times.
+EXPECTED_CHANCES = 3  # The probabilities of a crash at a chosen site add up to this in an average trial.
 
 
 class Crashes:
