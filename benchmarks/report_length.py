@@ -16,8 +16,9 @@ from statistics import median
 from autograder.mutants import mutants_of
 from autograder.mutants.counterexamples import Case, load_cases, solution
 from ds101.checks.result import holds
-from ds101.labs import judge, report_text
-from ds101.labs.report import Report
+from ds101.labs import judge
+from ds101.labs.reports import text_layout
+from ds101.labs.reports.report import Report
 
 LABS = [f"lab{number:02}" for number in range(1, 14)]
 CASES_PER_LAB = 2
@@ -50,7 +51,7 @@ def main() -> None:
         cases = [case for case in load_cases(lab) if case.mutant in breaks]
         for case in random.sample(cases, CASES_PER_LAB):
             report = whole_report(lab, case, breaks[case.mutant])
-            paragraphs = [*report_text.short_verdict(report), *report_text.short_evidence(report)]
+            paragraphs = [*text_layout.short_verdict(report), *text_layout.short_evidence(report)]
             short = report.mistake or "\n\n".join(filter(None, paragraphs))
             verbose = replace(report, verbose=True).text()
             rows.append([lines_of(text, width) for text in (short, verbose) for width in WIDTHS])

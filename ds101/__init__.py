@@ -27,15 +27,14 @@ Infrastructure and course material:
 - errors.py           the exceptions that ds101 raises
 - console.py          output that works in any terminal encoding
 - host.py, browser/   detecting a notebook or a browser, and running cells in a browser
+- text.py             formatting counts, lists of names and durations
 - units.py            type aliases such as `Seconds`
 - maelstrom/          running and testing programs in any language, through the protocol of Maelstrom
 - examples/           small protocols to experiment with
 - labs/, widgets/     the lab specifications, and the interactive notebook widgets
 - notebooks/, cli.py  the notebook builder, and the `ds101` command
 - course_map.py       the order, prerequisites and objectives of the chapters and labs
-- course_upgrade.py   copying the course to the user's folder, and upgrading that copy
-- course_progress.py  `ds101 progress`, which shows the chapters and labs that the user has completed
-- start.py            `ds101 start`, which opens the user's copy of the course in JupyterLab
+- student_copy/       the user's copy of the course: `ds101 start`, `ds101 progress` and upgrades
 - missing_packages.py the messages that say how to install what a command lacks
 - gc_pause.py         pausing the garbage collector
 - lazy.py             lazy imports for packages

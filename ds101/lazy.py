@@ -43,7 +43,7 @@ def lazy_imports(package: str, modules: Mapping[str, str]) -> tuple[Callable[[st
     Returns:
         The functions to assign to `__getattr__` and `__dir__`.
     """
-    if any(name == module for name, module in modules.items()):
+    if any(name == module.rpartition(".")[2] for name, module in modules.items()):
         sys.modules[package].__class__ = _PackageWithNamesakes
 
     def load(name: str) -> Any:

@@ -61,7 +61,7 @@ def exam(
     from autograder.exam.folder import FORMATS, read_record, write_exam
     from autograder.exam.questions import EDITIONS, LATEST_EDITION
     from autograder.exam.variants import draw_exam, numbered_students, read_students, select_types
-    from ds101.draw.text_format import counted
+    from ds101.text import counted
 
     if edition is not None and edition not in EDITIONS:
         raise typer.BadParameter(f"Choose from {', '.join(map(str, EDITIONS))}.", param_hint="--edition")

@@ -11,7 +11,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from autograder.exam.question import LETTERS, Question
 from autograder.exam.variants import Exam
 from ds101 import __version__
-from ds101.draw.text_format import counted
+from ds101.text import counted
 
 # An LMS removes style sheets, so tables carry their own styles.
 CELL_STYLE = "border: 1px solid black; padding: 1px 10px; text-align: center"

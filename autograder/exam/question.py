@@ -9,7 +9,7 @@ from itertools import combinations, product
 from autograder.exam.figure import Figure
 from autograder.exam.misconception import Answer, Misconception, Screen
 from autograder.exam.randomness import Dice
-from ds101.draw.text_format import join_names
+from ds101.text import join_names
 
 LETTERS = "abcdefgh"
 CASES = ("X", "Y", "Z")

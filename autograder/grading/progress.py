@@ -11,7 +11,7 @@ from rich.markup import escape
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeElapsedColumn
 
 from autograder.grading.run import Tally
-from ds101.draw.text_format import counted
+from ds101.text import counted
 
 LOG_INTERVAL = 30.0  # seconds between progress lines when the output is not a terminal
 

@@ -11,9 +11,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ds101.checks.result import CheckResult
-from ds101.draw.text_format import counted
 from ds101.errors import Mistake
 from ds101.model.known_names import unknown_name
+from ds101.text import counted
 from ds101.verdict import Verdict
 
 LIMITS = {"states": 200_000, "seconds": 30, "memory": 500_000_000}  # `MODEL` can lower these, but not raise them.

@@ -1,37 +1,28 @@
 r"""Checks on histories, states and traces. Each check has a statement, a function that returns a verdict, and a hint.
 
-- result.py, render.py   the result of a check, the `check` decorator, and the text and HTML reports
-- plain_steps.py         the columns and numbers of steps that a check gives as plain strings
+The checks:
+
+- linearizability/       linearizability and sequential consistency
+- weak_consistency/      causal consistency, the session guarantees and staleness
+- transactions/          isolation levels
+- invariants.py          invariants over a sequence of states
+- convergence.py         convergence of replicas after the network heals
+- messages.py            limits on the number of messages
+- jepsen.py, files/      histories in files, including Jepsen's, and `ds101 judge`
+
+The models against which a history is checked:
+
 - model.py               sequential specifications, and the base class for custom models
 - registers.py, maps.py, objects.py   the built-in models: registers, maps, counters, queues and locks
 - fields.py, message_mapping.py       translation of a lab's messages into the operations of a model
 - values.py              type-strict comparison, in which 1, 1.0 and True are different values
-- linearizability.py     linearizability
-- serializability.py, transactions.py   isolation levels for transactions on lists and registers
-- sequential.py          sequential consistency
-- sessions.py            the session guarantees and causal consistency
-- staleness.py           the staleness of reads, in seconds and in versions
-- invariants.py          invariants over a sequence of states
-- convergence.py         convergence of replicas after the network heals
-- messages.py            limits on the number of messages
-- jepsen.py, edn.py      Jepsen's histories in EDN or JSON, and the logs of its etcd tests
-- history_formats.py, input_limits.py, recording.py   parsing of a file into events, and of events into operations
-- event_times.py         the times of those events, and their agreement with the order of the lines
-- history_file.py, initial_value.py, history_notes.py, judge_command.py   `ds101 judge`: its checks, notes and output
+- unknown.py             the reply of an operation whose outcome is unknown
 
-The algorithms behind the checks:
+What all checks share:
 
-- search_operations.py, unknown.py   preparation of a history for the search, including unknown replies
-- tabulated.py, product.py           a model as a transition table, and the product of the models of all keys
-- event_list.py, search.py, budget.py      the search for an order that a model allows, and its resource limits
-- value_sources.py, impossible_reads.py   reads of values that cannot have existed, which need no search
-- first_violation.py, explain_history.py   the first operation that cannot be placed, and its explanation
-- reads_from.py, causality.py        the write that each read observed, and cycles in the resulting causal order
-- explain_cycle.py                   a step-by-step explanation of such a cycle
-- txn_reads.py, txn_graph.py         the write that each transaction observed, and the dependencies that follow
-- txn_uncommitted.py                 the same for read uncommitted, which allows dirty reads
-- txn_search.py, txn_order.py        the search for a valid order of transactions, and its graph algorithms
-- txn_replay.py, txn_report.py       validation of that order by replaying it, and named counterexamples
+- result.py, render.py   the result of a check, the `check` decorator, and the text and HTML reports
+- plain_steps.py         the columns and numbers of steps that a check gives as plain strings
+- budget.py              the limits on the resources of a search
 
 To check a history, tell a model which messages are reads and which are writes:
 
@@ -65,25 +56,25 @@ if TYPE_CHECKING:
     from ds101.checks.budget import Budget
     from ds101.checks.convergence import converged, converges, healed_at
     from ds101.checks.fields import Named
-    from ds101.checks.first_violation import FirstViolation
     from ds101.checks.invariants import Invariant, invariant
-    from ds101.checks.linearizability import linearizable
+    from ds101.checks.linearizability.check import linearizable
+    from ds101.checks.linearizability.first_violation import FirstViolation
+    from ds101.checks.linearizability.sequential import sequentially_consistent
     from ds101.checks.maps import Delete, Map, Snapshot
     from ds101.checks.messages import within_budget
     from ds101.checks.model import ANY, DEPENDS, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall
     from ds101.checks.objects import Acquire, Add, Counter, Dequeue, Enqueue, Lock, Queue, Release
     from ds101.checks.registers import Append, Cas, Read, Register, Write
     from ds101.checks.result import Check, CheckResult, Requirement, broken, check, holds, inconclusive
-    from ds101.checks.sequential import sequentially_consistent
-    from ds101.checks.serializability import check_isolation, serializable
-    from ds101.checks.sessions import (
+    from ds101.checks.transactions.check import check_isolation, serializable
+    from ds101.checks.weak_consistency.sessions import (
         causally_consistent,
         monotonic_reads,
         monotonic_writes,
         read_your_writes,
         writes_follow_reads,
     )
-    from ds101.checks.staleness import Lag, Staleness, fresh, staleness
+    from ds101.checks.weak_consistency.staleness import Lag, Staleness, fresh, staleness
 
 __all__ = [
     "ANY",
@@ -158,9 +149,9 @@ __getattr__, __dir__ = lazy_imports(
         "Dequeue": "objects",
         "Effect": "model",
         "Enqueue": "objects",
-        "FirstViolation": "first_violation",
+        "FirstViolation": "linearizability.first_violation",
         "Invariant": "invariants",
-        "Lag": "staleness",
+        "Lag": "weak_consistency.staleness",
         "Lock": "objects",
         "Map": "maps",
         "Model": "model",
@@ -174,28 +165,28 @@ __getattr__, __dir__ = lazy_imports(
         "Requirement": "result",
         "SAME": "model",
         "Snapshot": "maps",
-        "Staleness": "staleness",
+        "Staleness": "weak_consistency.staleness",
         "UNKNOWN": "model",
         "Write": "registers",
         "broken": "result",
-        "causally_consistent": "sessions",
+        "causally_consistent": "weak_consistency.sessions",
         "check": "result",
-        "check_isolation": "serializability",
+        "check_isolation": "transactions.check",
         "converged": "convergence",
         "converges": "convergence",
-        "fresh": "staleness",
+        "fresh": "weak_consistency.staleness",
         "healed_at": "convergence",
         "holds": "result",
         "inconclusive": "result",
         "invariant": "invariants",
-        "linearizable": "linearizability",
-        "monotonic_reads": "sessions",
-        "monotonic_writes": "sessions",
-        "read_your_writes": "sessions",
-        "sequentially_consistent": "sequential",
-        "serializable": "serializability",
-        "staleness": "staleness",
+        "linearizable": "linearizability.check",
+        "monotonic_reads": "weak_consistency.sessions",
+        "monotonic_writes": "weak_consistency.sessions",
+        "read_your_writes": "weak_consistency.sessions",
+        "sequentially_consistent": "linearizability.sequential",
+        "serializable": "transactions.check",
+        "staleness": "weak_consistency.staleness",
         "within_budget": "messages",
-        "writes_follow_reads": "sessions",
+        "writes_follow_reads": "weak_consistency.sessions",
     },
 )

@@ -17,9 +17,9 @@ from ds101.checks.budget import check_bound
 from ds101.checks.fields import format_value
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
 from ds101.checks.values import same
-from ds101.draw.text_format import counted, join_names
 from ds101.draw.timeline import clock
 from ds101.errors import Mistake
+from ds101.text import counted, join_names
 from ds101.trace import Trace, by_number
 from ds101.units import Seconds
 

@@ -27,8 +27,8 @@ from typing import Any
 from ds101.checks.unknown import UNKNOWN
 from ds101.checks.values import FrozenMap, unwrapped
 from ds101.checks.values import hashable as hashable
-from ds101.draw.text_format import truncate, value_text
 from ds101.errors import Mistake
+from ds101.text import truncate, value_text
 
 KEY = "key"
 MAX_LABEL_VALUE_LENGTH = 20

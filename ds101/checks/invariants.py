@@ -20,9 +20,9 @@ from typing import Any
 
 from ds101.checks.fields import format_value
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.draw.text_format import counted
 from ds101.draw.timeline import clock
 from ds101.errors import Mistake
+from ds101.text import counted
 
 
 @dataclass

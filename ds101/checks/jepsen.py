@@ -23,12 +23,12 @@ from dataclasses import fields, is_dataclass
 from pathlib import Path
 from typing import Any
 
-from ds101.checks import edn
-from ds101.checks.edn import Keyword
 from ds101.checks.fields import Named
-from ds101.checks.history_formats import Source, read_text
+from ds101.checks.files import edn
+from ds101.checks.files.edn import Keyword
+from ds101.checks.files.history_formats import Source, read_text
+from ds101.checks.files.recording import Conventions, Recording
 from ds101.checks.model import Model, ModelCall
-from ds101.checks.recording import Conventions, Recording
 from ds101.history import History, Operation
 
 

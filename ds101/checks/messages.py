@@ -17,10 +17,10 @@ from typing import Literal, get_args
 
 from ds101.checks.budget import check_bound
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
-from ds101.draw.text_format import counted, plural
 from ds101.errors import Mistake
 from ds101.model.known_names import type_name
 from ds101.model.messages import Timer, with_subclasses
+from ds101.text import counted, plural
 from ds101.trace import Event, Trace
 
 Per = Literal["run", "node", "operation", "operation on average"]

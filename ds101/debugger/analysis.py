@@ -13,7 +13,7 @@ from ds101.debugger.facts import Profiler, StepProfile
 from ds101.debugger.lead import Lead
 from ds101.debugger.ranking import Spectrum, Suspect
 from ds101.debugger.recording import Recording, Step
-from ds101.draw.text_format import counted
+from ds101.text import counted
 from ds101.trace import Trace
 from ds101.world.type_labels import Labels
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout

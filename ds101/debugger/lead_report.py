@@ -15,8 +15,8 @@ from ds101.checks.render import with_code
 from ds101.debugger.lead import Lead
 from ds101.debugger.recording import Change, Function, Recording, Step
 from ds101.draw.changes import changed
-from ds101.draw.text_format import duration, plain, truncate
 from ds101.event import base_name
+from ds101.text import duration, plain, truncate
 
 TITLE = "Steps to look at first"
 CAVEAT = "These are leads, not proof. For each step, ask whether the node did the right thing in that state."

@@ -14,10 +14,10 @@ from ds101.debugger.lead_report import leads_as_html, leads_as_short_text, leads
 from ds101.debugger.payload import Detail, Payload
 from ds101.debugger.pdb_entry import enter_pdb
 from ds101.debugger.recording import Recording
-from ds101.draw.text_format import counted
 from ds101.errors import Mistake
 from ds101.live.player import Extension, Player
 from ds101.live.trace_columns import MAX_EVENTS
+from ds101.text import counted
 
 MAX_SIZE = 790_000  # In bytes. A debugger is saved with its notebook, so its size must be limited.
 MAX_JSON = 12_000_000  # In characters. A browser takes too long to load more, however well it is compressed.

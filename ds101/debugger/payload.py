@@ -17,9 +17,9 @@ from ds101.debugger.line_tracer import Line
 from ds101.debugger.recording import Function, Recording, Step
 from ds101.debugger.stops import Stop, stops_of
 from ds101.draw.notes import format_cause
-from ds101.draw.text_format import duration
 from ds101.event import Event, base_name
 from ds101.live.player import row_numbers
+from ds101.text import duration
 from ds101.trace import Trace
 
 CONDITIONS = ("start", "restart", "crash", "pause", "resume")

@@ -12,8 +12,8 @@ from ds101.debugger.recording import Recording, Step
 from ds101.draw import diagram
 from ds101.draw.build_diagram import INVISIBLE_FAULTS
 from ds101.draw.notes import format_cause, format_skew, format_world_event
-from ds101.draw.text_format import truncate
 from ds101.event import Event, base_name
+from ds101.text import truncate
 
 EFFECTS = ("send", "set", "cancel", "log", "print", "error")
 MAX_PICTURED = 100  # The number of characters of a value that the player gets, which shows only the beginning.

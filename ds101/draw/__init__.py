@@ -20,7 +20,7 @@ The stages that produce a space-time diagram:
 - layout.py, timescale.py, arrows.py  compute positions
 - label_placement.py, label_candidates.py, collision.py   place labels so that they do not overlap
 - paint_lanes.py, paint_steps.py, svg.py, style.py   write the SVG
-- text_format.py, alt_text.py         format labels, counts, lists of names and the alternative text
+- text_format.py, alt_text.py         fit labels into their space, and write the alternative text
 """
 
 from typing import TYPE_CHECKING

@@ -8,7 +8,7 @@ from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.notes import format_sides
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Selection
-from ds101.draw.text_format import counted, duration, plain
+from ds101.text import counted, duration, plain
 
 FAULTS = ("crash", "restart", "pause", "resume", "partition", "heal")
 

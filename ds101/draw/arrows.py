@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from ds101.draw.diagram import MessagePath, Step
 from ds101.draw.layout import FAN, Layout, Place
-from ds101.draw.text_format import plain, truncate
+from ds101.text import plain, truncate
 
 STUB_HEIGHT = 20.0  # Vertical extent, in pixels, of an arrow that has only one end in the diagram.
 CROSS_OFFSET = 0.34  # Distance from a lost message's cross to its destination, as a fraction of the gap between lanes.

@@ -12,8 +12,8 @@ from dataclasses import replace
 from ds101.draw.diagram import Step
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item
-from ds101.draw.text_format import counted
 from ds101.event import Event, Events
+from ds101.text import counted
 
 FAULTS = ("crash", "restart", "pause", "resume", "partition", "heal")
 MAX_FAULTS = 4

@@ -13,8 +13,8 @@ from __future__ import annotations
 import ast
 from typing import Any
 
-from ds101.draw.text_format import plain, truncate
 from ds101.event import Event
+from ds101.text import plain, truncate
 
 MAX_VALUE_LENGTH = 28  # Old and new values are truncated to this many characters.
 MAX_PARSED = 2_000  # Longer values are not parsed to find the item that changed.

@@ -17,9 +17,9 @@ from ds101.draw.picture import Draw, Picture
 from ds101.draw.row import SUMMARY, Row
 from ds101.draw.selection import Item, is_quiet_start, select
 from ds101.draw.spacetime import spacetime
-from ds101.draw.text_format import duration, truncate
 from ds101.draw.text_view import Line, lines_of
 from ds101.event import Events
+from ds101.text import duration, truncate
 
 SHORT_RUN = 30  # A run of up to this many steps is listed in full.
 MAX_UNABRIDGED = 300  # Even a short run is abridged if its faults, calls and steps add up to more than this.

@@ -15,7 +15,8 @@ from ds101.draw.collision import CollisionGrid, SlantedBox
 from ds101.draw.label_candidates import Candidate, along, at_free_end
 from ds101.draw.layout import AXIS, LINE, Layout
 from ds101.draw.notes import SIZE, format_cause
-from ds101.draw.text_format import fit, plain, text_width, truncate
+from ds101.draw.text_format import fit, text_width
+from ds101.text import plain, truncate
 
 LABEL_COST, MARKER_COST, LANE_COST, ARROW_COST = 1000.0, 120.0, 60.0, 26.0  # The costs of covering other shapes.
 SHORTER_COST, NO_FIELDS_COST = 22.0, 30.0  # The costs of abbreviating a label.

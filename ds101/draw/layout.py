@@ -16,7 +16,8 @@ from ds101.draw.diagram import DiagramModel, Step
 from ds101.draw.notes import SIZE, Line, note_lines, note_width
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item
-from ds101.draw.text_format import plain, text_width
+from ds101.draw.text_format import text_width
+from ds101.text import plain
 
 # Distances in pixels.
 AXIS = 66.0  # The width of the time axis on the left.

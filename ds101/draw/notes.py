@@ -8,8 +8,9 @@ from typing import Any
 
 from ds101.draw.changes import describe_changes
 from ds101.draw.diagram import Step
-from ds101.draw.text_format import Face, call_text, counted, fit, plain, shorter_forms, text_width, truncate, wrap
+from ds101.draw.text_format import Face, fit, shorter_forms, text_width, wrap
 from ds101.event import Event
+from ds101.text import call_text, counted, plain, truncate
 
 SIZE = 11.0  # The font size in pixels.
 PROMPT_WIDTH = 12.0  # The width in pixels of the prompt character before printed output.

@@ -12,7 +12,8 @@ from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap
 from ds101.draw.spans import WALL, Call, Stretch
 from ds101.draw.svg import SvgCanvas, line, number, path, rectangle, text
-from ds101.draw.text_format import Face, counted, duration, fit, plain, text_width
+from ds101.draw.text_format import Face, fit, text_width
+from ds101.text import counted, duration, plain
 
 TAG_INTERVAL = 420.0  # The lane names are repeated at intervals of about this many pixels.
 OUTCOME = {"ok": "answered", "fail": "failed", "info": "outcome unknown", "": "waiting"}

@@ -12,7 +12,7 @@ from ds101.draw.layout import LINE, Place
 from ds101.draw.notes import format_cause
 from ds101.draw.style import TYPES
 from ds101.draw.svg import SvgCanvas, call, circle, number, path, rectangle, text
-from ds101.draw.text_format import call_text, duration
+from ds101.text import call_text, duration
 
 TIP = 9.0  # The length of an arrowhead in pixels.
 

@@ -21,7 +21,8 @@ from math import ceil, floor, log10
 from ds101.draw.picture import Picture
 from ds101.draw.style import TYPES, stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, number, path, rectangle, text
-from ds101.draw.text_format import plain, text_width
+from ds101.draw.text_format import text_width
+from ds101.text import plain
 
 # Sizes in pixels.
 WIDTH = 640

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from ds101.draw.diagram import DiagramModel, Step
 from ds101.draw.repeats import Fold, fold
-from ds101.draw.text_format import counted, duration
+from ds101.text import counted, duration
 
 MAX_EXTRA_STEPS = 12  # A window grows by up to this many steps to include the deliveries of its last messages.
 

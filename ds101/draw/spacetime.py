@@ -31,9 +31,9 @@ from ds101.draw.selection import Selection, select
 from ds101.draw.spans import Spans, spans_of
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, document, rectangle, text
-from ds101.draw.text_format import plain
 from ds101.event import Events
 from ds101.gc_pause import gc_paused
+from ds101.text import plain
 
 WIDTH = 860  # The width of a notebook's output area in pixels.
 MAX_STEPS = 80

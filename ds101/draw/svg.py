@@ -5,7 +5,7 @@ from __future__ import annotations
 from html import escape
 
 from ds101.draw.style import ROOT
-from ds101.draw.text_format import plain
+from ds101.text import plain
 
 LAYERS = ("ground", "bands", "lanes", "bars", "arrows", "marks", "labels")
 

@@ -14,9 +14,9 @@ from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.notes import describe_event, format_cause, format_skew, format_world_event
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item, bounded, select
-from ds101.draw.text_format import call_text, counted, duration, plain, truncate
 from ds101.event import LATE, Event, Events
 from ds101.gc_pause import gc_paused
+from ds101.text import call_text, counted, duration, plain, truncate
 
 MAX_LINES = 60
 MAX_FORMATTED = 2_000  # With more items, the omitted lines are not counted, because that means formatting them.

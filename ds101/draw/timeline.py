@@ -18,8 +18,9 @@ from ds101.draw.picture import Picture
 from ds101.draw.plots import ticks
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, document, line, number, path, rectangle, text
-from ds101.draw.text_format import fit, plain, text_width
+from ds101.draw.text_format import fit, text_width
 from ds101.draw.timescale import EVEN_FRACTION, Scale
+from ds101.text import plain
 
 # Sizes in pixels.
 WIDTH = 860

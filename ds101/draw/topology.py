@@ -19,8 +19,9 @@ from html import escape
 from ds101.draw.picture import Picture
 from ds101.draw.style import ROOT, stylesheet
 from ds101.draw.svg import SvgCanvas, line, number, path, rectangle, text
-from ds101.draw.text_format import plain, text_width
+from ds101.draw.text_format import text_width
 from ds101.event import Events, base_name, by_number
+from ds101.text import plain
 
 HALF_HEIGHT = 14  # Half the height of a node's box, in pixels.
 MIN_SPACING = 150  # The minimum distance between neighbors on the circle, in pixels.

@@ -8,8 +8,8 @@ from math import cos, sin, tau
 from ds101.draw.picture import Picture
 from ds101.draw.style import TYPES, stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, number, path, rectangle, text
-from ds101.draw.text_format import plural
 from ds101.examples.sharding import FOUR, HASH_RANGE, Ring, Rule, photos_per_server, ring_points
+from ds101.text import plural
 
 # Sizes in pixels.
 WIDTH = 700

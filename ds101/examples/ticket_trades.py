@@ -19,12 +19,12 @@ from typing import Literal
 from ds101.draw.picture import Picture
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, path, rectangle, text
-from ds101.draw.text_format import plural
 from ds101.errors import Mistake
 from ds101.event import Event
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 from ds101.simulation import Simulation
+from ds101.text import plural
 
 SELLERS = ("ada", "ben", "cy")
 TICKETS = 10  # Each seller's initial stock.

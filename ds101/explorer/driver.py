@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
-from ds101.draw.text_format import counted
 from ds101.errors import CrashKind
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.evidence import Evidence, evidence_of
@@ -23,6 +22,7 @@ from ds101.explorer.symmetry import Symmetry, group_of
 from ds101.explorer.symmetry_check import HandlerCheck
 from ds101.explorer.trace_builder import describe_loop
 from ds101.explorer.view import StateReader
+from ds101.text import counted
 from ds101.verdict import Verdict
 
 STATES_BEFORE_WALKS = 5_000  # Most small models have fewer states than this, and need no random walks.

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ds101.draw.text_format import join_names
 from ds101.explorer.activity import Action
 from ds101.explorer.message_table import bits_of
 from ds101.explorer.schedule import PathStep
 from ds101.explorer.space import Space
 from ds101.model.node import handlers_of
+from ds101.text import join_names
 
 # The budget of each kind of fault, and the name of one such fault.
 FAULTS = {

@@ -11,10 +11,10 @@ from ds101.checks.render import html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import picture_of, steps_of
 from ds101.draw.row import SUMMARY
-from ds101.draw.text_format import counted
 from ds101.errors import Crash, Inconclusive, Mistake
 from ds101.explorer.evidence import Evidence
 from ds101.explorer.view import View
+from ds101.text import counted
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 

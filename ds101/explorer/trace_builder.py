@@ -10,7 +10,6 @@ from typing import Any
 import msgspec
 
 from ds101.canonical import CanonicalValue
-from ds101.draw.text_format import counted
 from ds101.explorer.message_table import Envelope
 from ds101.explorer.schedule import PathStep
 from ds101.explorer.space import Fields, Space
@@ -18,6 +17,7 @@ from ds101.explorer.steps import Step
 from ds101.explorer.transitions import Run
 from ds101.model.known_names import KnownNames
 from ds101.model.stable_text import stable_repr
+from ds101.text import counted
 from ds101.trace import Event, Trace, base_name
 from ds101.world.effects import Effect, Logged, OutgoingMessage, Printed, Saved, TimerKey, TimerRequest
 

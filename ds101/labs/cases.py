@@ -15,13 +15,13 @@ from typing import Any
 import msgspec
 
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
-from ds101.draw.text_format import counted
 from ds101.errors import LaunchError, Mistake, NodeError
 from ds101.host import IN_BROWSER
-from ds101.labs.replay_outcome import not_applicable
+from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.model.crashes import crash_in
 from ds101.shrink import shrink
+from ds101.text import counted
 from ds101.verdict import Verdict
 
 MAX_SHRINK_ATTEMPTS = 200  # Each attempt runs one more test case.

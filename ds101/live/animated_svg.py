@@ -21,10 +21,11 @@ from statistics import median
 from typing import NamedTuple
 
 from ds101.draw.style import ANIMATION_DARK, ANIMATION_LIGHT, TYPES, variables
-from ds101.draw.text_format import fit, plain, text_width
+from ds101.draw.text_format import fit, text_width
 from ds101.errors import Mistake
 from ds101.event import Event, Events, base_name
 from ds101.live.trace_columns import HIDDEN_KINDS, default_fields, roles_of, values_of
+from ds101.text import plain
 from ds101.units import Seconds
 
 Point = tuple[float, float]

@@ -18,8 +18,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeGuard
 
-from ds101.draw.text_format import plain, truncate
 from ds101.event import Event
+from ds101.text import plain, truncate
 
 REPORTED = frozenset({"role", "term", "committed", "entries"})
 FROM_LEADER = ("Heartbeat", "AppendEntries", "InstallSnapshot")

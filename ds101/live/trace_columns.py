@@ -18,11 +18,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ds101.draw.text_format import plain, truncate
 from ds101.event import Event, Events, base_name
 from ds101.live.replicated_logs import ReplicatedLogs
 from ds101.live.roles import role_of
 from ds101.live.timeouts import Timeouts
+from ds101.text import plain, truncate
 
 MAX_EVENTS = 20_000
 PREFERRED_FIELDS = (

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import typer
 
-from ds101.checks.judge_command import BAD_INPUT, EXIT_CODES, print_error, print_report
+from ds101.checks.files.judge_command import BAD_INPUT, EXIT_CODES, print_error, print_report
 from ds101.errors import Ds101Error, Mistake
 from ds101.maelstrom.executable import resolve_command
 from ds101.maelstrom.options import parser

@@ -8,7 +8,6 @@ from itertools import combinations, takewhile
 from math import inf, nextafter
 from typing import Any
 
-from ds101.draw.text_format import MAX_ITEMS, counted, join_names
 from ds101.event import Event, base_name
 from ds101.history import Operation
 from ds101.maelstrom.relevance import (
@@ -23,6 +22,7 @@ from ds101.maelstrom.relevance import (
     transfers_in,
     written_values,
 )
+from ds101.text import MAX_ITEMS, counted, join_names
 from ds101.trace import Trace
 from ds101.units import Seconds
 

@@ -11,18 +11,18 @@ import shlex
 from collections.abc import Iterable, Sequence
 from html import escape
 
-from ds101.checks.judge_command import MAX_LINE_LENGTH
+from ds101.checks.files.judge_command import MAX_LINE_LENGTH
 from ds101.checks.plain_steps import ASIDE_PREFIX
 from ds101.checks.render import VERDICT_SYMBOLS, html_of, text_of
 from ds101.checks.result import CheckResult
 from ds101.draw import as_html
 from ds101.draw.row import Row
 from ds101.draw.style import DARK, LIGHT, variables
-from ds101.draw.text_format import counted, duration, join_names, plain, plural, truncate
 from ds101.maelstrom.excerpt import excerpt
 from ds101.maelstrom.run import Run
 from ds101.maelstrom.settings import Settings
 from ds101.maelstrom.workloads.base import Finding
+from ds101.text import counted, duration, join_names, plain, plural, truncate
 from ds101.verdict import Verdict
 
 MAX_STEPS = 40  # per finding

@@ -11,7 +11,6 @@ from pathlib import Path
 
 from ds101.checks.result import broken, inconclusive
 from ds101.cluster.cluster import Cluster
-from ds101.draw.text_format import counted
 from ds101.errors import Mistake, NodeError
 from ds101.history import History, Operation
 from ds101.maelstrom.clients import Clients
@@ -25,6 +24,7 @@ from ds101.maelstrom.statistics import check_successes, message_figures, operati
 from ds101.maelstrom.workloads import WORKLOADS
 from ds101.maelstrom.workloads.availability import check_availability
 from ds101.maelstrom.workloads.base import Finding, Workload
+from ds101.text import counted
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 from ds101.world.faults import ANY_NODE

@@ -25,8 +25,8 @@ from urllib.parse import quote
 from pybtex.database.input.bibtex import Parser
 from pybtex.exceptions import PybtexError
 
-from ds101.draw.text_format import join_names
 from ds101.errors import NotebookError
+from ds101.text import join_names
 
 # BibTeX has no comment syntax, so it would take an "@" in such a line for the start of an entry.
 COMMENT_LINE = re.compile(r"^[ \t]*%.*$", re.M)

@@ -17,7 +17,8 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernel
 from nbformat import NotebookNode
 
 from ds101.errors import NotebookError
-from ds101.labs import own_labs, saved_counterexamples
+from ds101.labs import own_labs
+from ds101.labs.checking import saved_counterexamples
 from ds101.notebooks.saved import make_static
 from ds101.widgets.answers import IGNORE_SAVED
 

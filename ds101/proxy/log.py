@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import astuple, dataclass
 from typing import overload
 
-from ds101.draw.text_format import counted
+from ds101.text import counted
 
 
 @dataclass(frozen=True, repr=False)

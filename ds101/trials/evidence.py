@@ -10,8 +10,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from ds101.draw.text_format import counted, join_names
 from ds101.event import Event
+from ds101.text import counted, join_names
 from ds101.trials.fault_actions import FaultKindName, action_of
 from ds101.trials.fault_timeline import LinkFault, fault_of
 from ds101.trials.handler_errors import has_handler_error

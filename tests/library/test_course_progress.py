@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-import ds101.start
-from ds101.course_progress import progress, summary_line
-from ds101.labs.results import POINTS_KEY
+import ds101.student_copy.start
+from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.specification import find_lab
+from ds101.student_copy.progress import progress, summary_line
 
 FIRST, SECOND, *_ = find_lab("lab01").properties
 
@@ -66,9 +66,9 @@ def test_only_unsaved_chapters_get_the_summary_line(tmp_path):
     (clone / "pyproject.toml").touch()
     notebook(clone / "course/00-start-here.ipynb", "Start here", [(1, "")])
     notebook(clone / "course/01-the-next.ipynb", "The next", [(1, "")])
-    ds101.start.student_chapters_folder(clone)
+    ds101.student_copy.start.student_chapters_folder(clone)
     notebook(clone / "my-chapters/00-start-here.ipynb", "Start here", [(1, "")])
-    ds101.start.student_chapters_folder(clone)
+    ds101.student_copy.start.student_chapters_folder(clone)
     first, second = (
         "".join(json.loads((clone / "my-chapters" / name).read_text())["cells"][0]["source"])
         for name in ("00-start-here.ipynb", "01-the-next.ipynb")
@@ -94,7 +94,7 @@ def test_the_summary_line_is_not_taken_for_the_title(tmp_path):
     notebook(tmp_path / "course/01-the-next.ipynb", "The next", [(1, "")])
     (tmp_path / "pyproject.toml").touch()
     notebook(tmp_path / "my-chapters/00-start-here.ipynb", "Start here", [(1, "")])
-    parts = progress(tmp_path, ds101.start.student_chapters_folder(tmp_path))
+    parts = progress(tmp_path, ds101.student_copy.start.student_chapters_folder(tmp_path))
     assert [part.title for part in parts] == ["Start here", "The next"]
 
 
@@ -133,7 +133,7 @@ def test_an_edited_exercise_is_unsolved_until_its_check_approves(
     for name in {"course", chapters}:
         shutil.copytree(ROOT / "course", tmp_path / name)
     if chapters == "course":
-        monkeypatch.setattr("ds101.course_progress.PACKAGED_CHAPTERS", ROOT / "course")
+        monkeypatch.setattr("ds101.student_copy.progress.PACKAGED_CHAPTERS", ROOT / "course")
     before = [part.unsolved for part in progress(tmp_path, chapters)]
     assert min(before) > 0
 

@@ -8,8 +8,8 @@ import pytest
 PROGRAM = """
 import pickle, sys
 from ds101 import checks, draw, trials
-assert not {"ds101.draw.spacetime", "ds101.checks.staleness", "ds101.simulation"} & set(sys.modules)
-import ds101.checks.staleness, ds101.draw.spacetime
+assert not {"ds101.draw.spacetime", "ds101.checks.weak_consistency.staleness", "ds101.simulation"} & set(sys.modules)
+import ds101.checks.weak_consistency.staleness, ds101.draw.spacetime
 assert callable(draw.spacetime) and callable(checks.staleness)
 for package in (checks, draw, trials):
     assert not any(isinstance(getattr(package, name), type(sys)) for name in package.__all__)

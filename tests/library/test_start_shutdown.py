@@ -8,7 +8,7 @@ import pytest
 ABANDONS_A_WORKER = """
 import asyncio, pathlib, sys, threading, types
 import anyio.to_thread
-import ds101.start
+import ds101.student_copy.start
 
 async def serve():
     await anyio.to_thread.run_sync(int)
@@ -23,7 +23,7 @@ def launch_instance(options):
 
 loop = asyncio.new_event_loop()
 sys.modules["jupyterlab.labapp"] = types.SimpleNamespace(LabApp=types.SimpleNamespace(launch_instance=launch_instance))
-ds101.start.open_jupyterlab(pathlib.Path.cwd(), "course", [])
+ds101.student_copy.start.open_jupyterlab(pathlib.Path.cwd(), "course", [])
 for thread in threading.enumerate()[1:]:
     thread.join()
 """

@@ -25,11 +25,11 @@ from paths import ROOT
 from ds101 import Simulation, Trace, __version__
 from ds101.draw import steps_of
 from ds101.labs import judge
-from ds101.labs.checking import reports
+from ds101.labs.checking.api import reports
+from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
 from ds101.labs.checks_version import VERSIONS
-from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
+from ds101.labs.loading.submission import parts_in
 from ds101.labs.specification import Effort, find_lab
-from ds101.labs.submission import parts_in
 from tests.project.compatibility.public import commands, find, parameters
 from tests.project.compatibility.record import SAVING_LABS, Adder, broken_by, empty_clone, run, run_module
 

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-import ds101.start
+import ds101.student_copy.start
 from ds101.course_map import course_map
-from ds101.course_progress import progress
-from ds101.course_upgrade import update_copy
+from ds101.student_copy.progress import progress
+from ds101.student_copy.upgrade import update_copy
 
 # The folder that `ds101 start` created in version 0.1.0 (commit e354dda), which wrote no manifest. Never replace it.
 ORIGINAL_FOLDER = ROOT / "tests/project/compatibility/course_folder_0.1.0.tar.xz"
@@ -31,7 +31,7 @@ def material(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture
 def folder(material, tmp_path, monkeypatch) -> Path:
     """Unpack the earlier release's course folder, with the modification times that mark its unsaved chapters."""
-    monkeypatch.setattr(ds101.start, "MATERIAL", material)
+    monkeypatch.setattr(ds101.student_copy.start, "MATERIAL", material)
     with tarfile.open(ORIGINAL_FOLDER) as archive:
         for member in archive:  # `extractall` needs a filter in new versions of Python, and rejects one in old ones.
             path = tmp_path / "mine" / member.name
@@ -64,7 +64,7 @@ def test_unchanged_files_are_replaced_even_if_they_were_saved_or_copied(folder, 
     quiz.write_bytes(quiz.read_bytes().replace(b"\n", b"\r\n"))
     for chapter in folder.glob("course/*.ipynb"):
         os.utime(chapter)
-    ds101.start.course_folder(folder)
+    ds101.student_copy.start.course_folder(folder)
     assert capsys.readouterr().out == ""
     for unit in course_map(ROOT).values():
         assert sources(folder / unit.path) == sources(ROOT / unit.path)
@@ -83,9 +83,9 @@ def test_the_students_work_is_kept_and_reported_once(folder, capsys):
         work[folder / name] = b"my own \xff notes"
         (folder / name).write_bytes(work[folder / name])
     before = set(folder.rglob("*"))
-    ds101.start.course_folder(folder)
+    ds101.student_copy.start.course_folder(folder)
     assert "\n  course/04-when-calls-fail.ipynb\n" in capsys.readouterr().out
-    ds101.start.course_folder(folder)
+    ds101.student_copy.start.course_folder(folder)
     assert capsys.readouterr().out == ""
     assert {path: path.read_bytes() for path in work} == work
     assert before <= set(folder.rglob("*"))
@@ -99,7 +99,7 @@ def test_the_chapters_in_a_clone_are_upgraded_too(folder):
     (folder / "course").rename(folder / "my-chapters")
     shutil.copytree(ROOT / "course", folder / "course")
     (folder / "pyproject.toml").touch()
-    ds101.start.student_chapters_folder(folder)
+    ds101.student_copy.start.student_chapters_folder(folder)
     assert (folder / "my-chapters/quizzes/08.toml").read_bytes() == (ROOT / "course/quizzes/08.toml").read_bytes()
     assert {path.name for path in folder.glob("my-chapters/recordings/*")} == set(
         os.listdir(ROOT / "course/recordings")

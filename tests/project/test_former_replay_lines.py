@@ -10,7 +10,7 @@ from paths import ROOT
 
 from autograder.mutants import reference
 from ds101.labs import judge
-from ds101.labs.replay_line import ReplayLine
+from ds101.labs.replays.line import ReplayLine
 from ds101.labs.specification import find_lab
 
 FORMER_STAGES = json.loads((ROOT / "tests/project/compatibility/former_stages.json").read_text(encoding="utf-8"))

@@ -12,11 +12,11 @@ import pytest
 from jupyter_client import BlockingKernelClient
 from survivors import LONG_TIMEOUT, eventually
 
-from ds101 import start
+from ds101.student_copy import start
 
 SERVER = """
 import sys, pathlib, zmq
-from ds101.start import open_jupyterlab
+from ds101.student_copy.start import open_jupyterlab
 if sys.argv[1] == "False":
     zmq.has = lambda feature: False
 open_jupyterlab(pathlib.Path.cwd(), "course", ["--no-browser", "--ip=127.0.0.1", "--port=0"])

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
-import ds101.start
-from ds101.course_upgrade import UNSAVED_MTIME
+import ds101.student_copy.start
 from ds101.errors import Ds101Error
+from ds101.student_copy.upgrade import UNSAVED_MTIME
 
 MATERIAL = "ds101/material/"
 MATERIAL_FOLDERS = ("course/map.toml", "course/images/", "course/quizzes/", "course/recordings/", "labs/")
@@ -51,7 +51,7 @@ def run(python: Path, home: Path, *arguments: str) -> subprocess.CompletedProces
 
 def course_folder(python: Path, home: Path, *arguments: str) -> str:
     """Return the folder that `ds101 start` would open, or its error message."""
-    imports = "from pathlib import Path; from ds101.start import course_folder"
+    imports = "from pathlib import Path; from ds101.student_copy.start import course_folder"
     code = f"{imports}; print(course_folder(*map(Path, {arguments})))"
     result = run(python, home, "-c", code)
     return result.stdout.strip() or result.stderr.strip().splitlines()[-1]
@@ -107,12 +107,12 @@ def test_a_clone_keeps_the_students_chapters_in_a_separate_folder(tmp_path):
     cell = {"cell_type": "code", "source": "1 + 1", "outputs": [{"text": "2"}], "execution_count": 1}
     (clone / "course/00-start-here.ipynb").write_text(json.dumps({"cells": [cell]}))
     (clone / "course/quizzes/00.toml").write_text("a quiz")
-    assert ds101.start.student_chapters_folder(clone) == "my-chapters"
+    assert ds101.student_copy.start.student_chapters_folder(clone) == "my-chapters"
     chapter = clone / "my-chapters/00-start-here.ipynb"
     assert json.loads(chapter.read_text())["cells"] == [cell | {"outputs": [], "execution_count": None}]
     assert (clone / "my-chapters/quizzes/00.toml").read_text() == "a quiz"
     chapter.write_text("my notes")
-    ds101.start.student_chapters_folder(clone)
+    ds101.student_copy.start.student_chapters_folder(clone)
     assert chapter.read_text() == "my notes"
 
 
@@ -157,13 +157,13 @@ def test_a_lab_can_be_checked_from_any_directory(python, home):
 
 
 def test_the_error_for_missing_jupyterlab_explains_how_to_install_it(monkeypatch):
-    monkeypatch.setattr(ds101.start, "find_spec", lambda name: None if name == "jupyterlab" else True)
+    monkeypatch.setattr(ds101.student_copy.start, "find_spec", lambda name: None if name == "jupyterlab" else True)
     with pytest.raises(Ds101Error, match=r"jupyterlab\. Run `python -m pip install jupyterlab`\.$"):
-        ds101.start.start(None, [])
+        ds101.student_copy.start.start(None, [])
 
 
 def test_an_unwritable_folder_gives_a_clear_error(monkeypatch, tmp_path):
     (tmp_path / "file").touch()
-    monkeypatch.setattr(ds101.start, "MATERIAL", ROOT / "labs")
+    monkeypatch.setattr(ds101.student_copy.start, "MATERIAL", ROOT / "labs")
     with pytest.raises(Ds101Error, match=r"the course folder \(.*: Not a directory\)\. Choose another one"):
-        ds101.start.start(tmp_path / "file/inside", [])
+        ds101.student_copy.start.start(tmp_path / "file/inside", [])

@@ -9,8 +9,8 @@ from itertools import chain
 import pytest
 from paths import ROOT
 
-from ds101.labs.former_stages import FORMER_STAGES
-from ds101.labs.replay_outcome import ReplayOutcome, outcome_of
+from ds101.labs.replays.former_stages import FORMER_STAGES
+from ds101.labs.replays.outcome import ReplayOutcome, outcome_of
 from ds101.labs.specification import find_lab
 from tests.project.compatibility.stage_lines import replay, stage_names
 
@@ -45,7 +45,7 @@ def test_every_stage_of_every_lab_of_release_0_18_0_has_a_line():
     for lab, entries in recorded.items():
         stages = [stage for prop in find_lab(lab).properties for stage in prop.data.get("stages", ())]
         known = {*stage_names(find_lab(lab)), *chain.from_iterable(FORMER_STAGES.get(lab, {}).values())}
-        assert set(entries) <= known, "If a stage was replaced, add its key to ds101/labs/former_stages.py."
+        assert set(entries) <= known, "If a stage was replaced, add its key to ds101/labs/replays/former_stages.py."
         for name, entry in entries.items():
             assert f" {name}: " in entry["line"] if stages else entry["line"].startswith(f"{name} ")
 

@@ -12,7 +12,7 @@ from python_features import FEATURES
 
 from ds101 import Simulation
 from ds101.explorer import explore
-from ds101.labs.checking import accepting_any_design
+from ds101.labs.checking.api import accepting_any_design
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
 

@@ -9,7 +9,7 @@ from autograder.exam.misconception import Misconception, Screen
 from autograder.exam.question import CASES, Question
 from autograder.exam.randomness import Dice
 from ds101.checks import Named, check_isolation
-from ds101.checks.transactions import READ_COMMITTED, SERIALIZABLE, SNAPSHOT_ISOLATION, TRANSACTION
+from ds101.checks.transactions.records import READ_COMMITTED, SERIALIZABLE, SNAPSHOT_ISOLATION, TRANSACTION
 from ds101.history import Operation
 
 NAMES, KEYS = ("T1", "T2"), ("x", "y")

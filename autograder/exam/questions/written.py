@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from autograder.exam.question import Question, QuestionType
-from ds101.draw.text_format import counted
+from ds101.text import counted
 
 
 def _written(

@@ -18,7 +18,7 @@ from autograder.grading.course import Course, CourseError
 from autograder.grading.dates import AmbiguousDate, has_am_or_pm, infer_day_first, parse_datetime
 from autograder.grading.names import is_lab_title
 from autograder.grading.spreadsheet import Table, column_key, read_table, reject_misspelled_columns
-from ds101.draw.text_format import plural
+from ds101.text import plural
 
 FILE = "deadlines.csv"
 COLUMNS = ("lab", "student", "due", "time", "timezone", "grace_minutes", "percent_per_day", "max_percent")

@@ -23,7 +23,7 @@ from autograder.grading.lms.placement import Outcome
 from autograder.grading.locking import lock_course
 from autograder.grading.reports.feedback import write_pages
 from autograder.grading.submissions.staleness import Stale, stale_students
-from ds101.draw.text_format import plural
+from ds101.text import plural
 
 INSTRUCTIONS = {
     "moodle": 'In the Moodle assignment, choose "Upload multiple feedback files in a zip".',

@@ -11,7 +11,7 @@ from autograder.grading.lms.repository_names import is_generic, named_labs
 from autograder.grading.lms.unpacking import Entry, Files, Submission, printable
 from autograder.grading.names import is_lab_title, is_notebook
 from autograder.grading.submissions.repository_files import bundle_roots, lab_files
-from ds101.draw.text_format import plural
+from ds101.text import plural
 
 MAX_WRAPPERS = 8
 Folders = dict[str, dict[str, str]]  # By the folder's name, each file's path in the archive and in the folder.

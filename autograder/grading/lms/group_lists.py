@@ -14,7 +14,7 @@ from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import printable
 from autograder.grading.locking import lock_course
 from autograder.grading.spreadsheet import Table, read_table
-from ds101.draw.text_format import plural
+from ds101.text import plural
 
 MEMBER_COLUMNS = ("member", *(f"member_{number}" for number in range(1, 13)))
 ALIASES = {

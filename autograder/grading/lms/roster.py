@@ -25,7 +25,7 @@ from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets
 from autograder.grading.locking import lock_course
 from autograder.grading.names import is_lab_title, mentions_lab, name_key, safe_id
-from ds101.draw.text_format import plural
+from ds101.text import plural
 
 
 def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None = None) -> Outcome:

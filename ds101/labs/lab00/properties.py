@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds
-from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.labs.lab00.given import ROOM_SIZE, Enter, Open
 from ds101.labs.lab00.stages import SIMULATED
 from ds101.labs.specification import property_of
+from ds101.text import counted
 from ds101.trials import Run
 
 ANSWERED = Requirement("Every request gets a reply.", "Does every path through the handler call `self.send`?")

@@ -11,7 +11,7 @@ from ds101.errors import Crash, CrashKind, Mistake
 from ds101.event import Event
 from ds101.labs.mistakes.finding import FINDINGS, Finding, Symptom
 from ds101.labs.mistakes.inspection import blocking_call, findings_in
-from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Lab, Parts, Property
 from ds101.labs.stages.extra_messages import IGNORED
 from ds101.model.code_transfer import walk

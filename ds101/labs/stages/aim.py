@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from ds101.draw.text_format import counted
+from ds101.text import counted
 from ds101.trials import Run
 
 

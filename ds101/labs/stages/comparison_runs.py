@@ -9,7 +9,7 @@ from itertools import islice
 from random import Random
 
 from ds101.debugger.analysis import ComparisonRun
-from ds101.labs.replay_line import Runtime
+from ds101.labs.replays.line import Runtime
 from ds101.labs.specification import Lab, Parts, Property, find_lab
 from ds101.labs.stages.base import TrialStage, stages_of
 from ds101.labs.stages.harness_nodes import nodes_for

@@ -9,7 +9,7 @@ from functools import cache, partial
 
 from ds101.checks.result import CheckResult, holds
 from ds101.draw import picture_of
-from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.base import TrialStage
 from ds101.labs.stages.crash_results import ALLOWED_MESSAGES, explain_crash

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from ds101.checks.result import CheckResult, inconclusive
-from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import MACHINE_ERRORS, HarnessError
 from ds101.labs.stages.base import Outcome, TrialStage

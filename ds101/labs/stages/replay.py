@@ -9,8 +9,8 @@ from ds101.errors import Mistake, NodeError
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
 from ds101.host import IN_BROWSER
 from ds101.labs.name_clashes import public_types_of
-from ds101.labs.replay_line import INVALID_LINE, ReplayLine, Runtime
-from ds101.labs.replay_outcome import not_applicable
+from ds101.labs.replays.line import INVALID_LINE, ReplayLine, Runtime
+from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
 from ds101.labs.stages.base import BaseStage, stages_of

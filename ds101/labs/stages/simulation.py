@@ -9,8 +9,8 @@ from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
-from ds101.labs.replay_line import ReplayLine, Runtime
-from ds101.labs.replay_outcome import not_applicable
+from ds101.labs.replays.line import ReplayLine, Runtime
+from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.base import Outcome, TrialStage
 from ds101.labs.stages.explain_failure import TrialFailure, relevant_part

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
-from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property, Stage
 from ds101.labs.stages.crash_results import HANDLER_RETURNS
 from ds101.trace import Trace

@@ -12,11 +12,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from ds101.draw.text_format import call_text
 from ds101.labs.name_clashes import event_types_of
 from ds101.model.messages import Timer
 from ds101.model.node import Node
 from ds101.model.student_state import SHOWN_AS, is_handled_publicly, ownership_of, shown_part
+from ds101.text import call_text
 from ds101.trace import Event, Trace
 from ds101.world.state_changes import format_changes
 from ds101.world.type_labels import Label, Labels, relabeled

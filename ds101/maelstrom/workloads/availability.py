@@ -14,11 +14,11 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from ds101.checks.result import broken, holds, inconclusive
-from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.maelstrom.workloads.base import Finding
 from ds101.maelstrom.workloads.evidence import step
 from ds101.maelstrom.workloads.replies import shown
+from ds101.text import counted
 
 MAX_CAUSES = 4
 HINT = "Does a node wait for another node, or give up, when it could answer from its own state?"

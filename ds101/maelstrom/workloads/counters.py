@@ -7,13 +7,13 @@ from collections.abc import Sequence, Set
 from typing import ClassVar
 
 from ds101.checks.result import CheckResult, broken, check, inconclusive
-from ds101.draw.text_format import counted
 from ds101.history import History
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.workloads.base import Finding, Requests
 from ds101.maelstrom.workloads.evidence import finding, step
 from ds101.maelstrom.workloads.final_reads import EventuallyConsistent, final_reads, holds_if_all_were_read
 from ds101.maelstrom.workloads.replies import INTEGER, check_replies
+from ds101.text import counted
 from ds101.verdict import Verdict
 
 

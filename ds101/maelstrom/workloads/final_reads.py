@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ds101.checks.result import CheckResult, holds, inconclusive
-from ds101.draw.text_format import join_names
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.workloads.base import Requests, Workload
+from ds101.text import join_names
 
 
 class EventuallyConsistent(Workload):

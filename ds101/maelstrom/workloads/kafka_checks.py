@@ -13,13 +13,13 @@ from math import inf
 from typing import NamedTuple
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.draw.text_format import counted
 from ds101.history import Operation
 from ds101.maelstrom.settings import Settings
 from ds101.maelstrom.workloads.base import Finding
 from ds101.maelstrom.workloads.evidence import step
 from ds101.maelstrom.workloads.kafka_logs import Entry, Logs, entries_of
 from ds101.maelstrom.workloads.replies import shown
+from ds101.text import counted
 
 MAX_EMPTY_POLLS = 20  # A message is lost if every node answers this many final polls in a row without any message.
 NO_MESSAGES = "No poll returned a message."

@@ -13,7 +13,7 @@ from math import ceil
 
 from ds101.checks.budget import Budget
 from ds101.checks.fields import Named
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.result import inconclusive
 from ds101.history import History, Operation

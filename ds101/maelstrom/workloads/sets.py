@@ -12,7 +12,6 @@ from math import inf
 from typing import ClassVar
 
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
-from ds101.draw.text_format import counted, join_names
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.settings import Settings
@@ -26,6 +25,7 @@ from ds101.maelstrom.workloads.final_reads import (
 )
 from ds101.maelstrom.workloads.replies import INTEGER, check_replies, list_of, or_null
 from ds101.maelstrom.workloads.topologies import TOPOLOGIES
+from ds101.text import counted, join_names
 from ds101.units import Seconds
 from ds101.verdict import Verdict
 

@@ -14,8 +14,9 @@ from typing import Any, ClassVar, NamedTuple
 from ds101.checks.budget import Budget
 from ds101.checks.fields import Named
 from ds101.checks.result import CheckResult, inconclusive
-from ds101.checks.serializability import check_isolation
-from ds101.checks.transactions import (
+from ds101.checks.transactions.check import check_isolation
+from ds101.checks.transactions.reads import INITIAL_ADVICE
+from ds101.checks.transactions.records import (
     LEVELS,
     READ_COMMITTED,
     READ_UNCOMMITTED,
@@ -26,7 +27,6 @@ from ds101.checks.transactions import (
     WEAK_LEVELS,
     Anomaly,
 )
-from ds101.checks.txn_reads import INITIAL_ADVICE
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.settings import Settings

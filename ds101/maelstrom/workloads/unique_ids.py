@@ -6,12 +6,12 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
 from ds101.checks.values import hashable
-from ds101.draw.text_format import counted
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.workloads.base import Finding, Requests, Workload
 from ds101.maelstrom.workloads.evidence import finding, step
 from ds101.maelstrom.workloads.replies import ANYTHING, check_replies, shown
+from ds101.text import counted
 from ds101.verdict import Verdict
 
 

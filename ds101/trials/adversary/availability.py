@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.draw.text_format import join_names
+from ds101.text import join_names
 from ds101.trials.fault_timeline import Span
 from ds101.trials.run import Run
 

@@ -9,7 +9,7 @@ from string import Template
 import pytest
 from paths import ROOT
 
-import ds101.start
+import ds101.student_copy.start
 from autograder.course_folder.creation import create_course
 from autograder.exam.folder import read_record
 from autograder.exam.variants import ExamError
@@ -98,11 +98,11 @@ def test_an_exam_is_refused_in_a_folder_that_students_receive(course, name):
 
 def test_start_and_progress_add_nothing_to_a_course_folder(course, tmp_path, monkeypatch):
     write(tmp_path / "material/course/00-start-here.ipynb", "{}")
-    monkeypatch.setattr(ds101.start, "MATERIAL", tmp_path / "material")
+    monkeypatch.setattr(ds101.student_copy.start, "MATERIAL", tmp_path / "material")
     opened, before = [], sorted(course.rglob("*"))
-    monkeypatch.setattr(ds101.start, "open_jupyterlab", lambda *arguments: opened.append(arguments))
-    ds101.start.start(None, [])
+    monkeypatch.setattr(ds101.student_copy.start, "open_jupyterlab", lambda *arguments: opened.append(arguments))
+    ds101.student_copy.start.start(None, [])
     with pytest.raises(Mistake, match="no progress to show"):
-        ds101.start.show_progress()
+        ds101.student_copy.start.show_progress()
     assert opened == [(course, None, [])]
     assert sorted(course.rglob("*")) == before

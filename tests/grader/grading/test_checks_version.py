@@ -20,12 +20,12 @@ from autograder.grading.reports.report import write_report
 from autograder.grading.submissions.staleness import stale_warnings
 from autograder.grading.submissions.versions import notebook_version, students_by_version
 from ds101 import __version__
-from ds101.course_upgrade import update_copy
 from ds101.labs.checks_version import VERSIONS
 from ds101.notebooks.build import _convert
 from ds101.notebooks.convert import as_text
 from ds101.notebooks.release import release_labs
 from ds101.notebooks.sources import Source
+from ds101.student_copy.upgrade import update_copy
 
 pytestmark = pytest.mark.grading
 

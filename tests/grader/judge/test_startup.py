@@ -7,7 +7,7 @@ import pytest
 from paths import ROOT
 
 from autograder.mutants import labs, reference
-from ds101.labs.export_solution import serialize_solution
+from ds101.labs.checking.export_solution import serialize_solution
 
 pytestmark = pytest.mark.subprocess
 SANDBOX = """

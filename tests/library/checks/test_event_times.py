@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from ds101 import Verdict
-from ds101.checks import CheckResult, edn, history_file, jepsen
+from ds101.checks import CheckResult, jepsen
+from ds101.checks.files import edn, history_file
 from ds101.errors import Mistake
 
 SECOND = 10**9

@@ -14,9 +14,10 @@ import pytest
 from history_writers import FORMATS, Event, done, events
 
 from ds101 import Verdict
-from ds101.checks import Budget, Register, edn, jepsen, linearizable
+from ds101.checks import Budget, Register, jepsen, linearizable
 from ds101.checks.fields import hashable
-from ds101.checks.history_file import judge, witness_lines
+from ds101.checks.files import edn
+from ds101.checks.files.history_file import judge, witness_lines
 from ds101.errors import Mistake
 
 Count = Callable[[int, int], int]

@@ -27,10 +27,10 @@ from ds101.checks import (
     sequentially_consistent,
     serializable,
 )
-from ds101.checks.history_file import judge
-from ds101.checks.impossible_reads import find_impossible_read
-from ds101.checks.search import Search
-from ds101.checks.search_operations import by_key, items_of, program_order_predecessors
+from ds101.checks.files.history_file import judge
+from ds101.checks.linearizability.impossible_reads import find_impossible_read
+from ds101.checks.linearizability.operations import by_key, items_of, program_order_predecessors
+from ds101.checks.linearizability.search import Search
 from ds101.history import Operation
 
 REQUESTS = {name: MODELS[name] for name in ("register", "keys", "map", "deletes", "queue")} | {

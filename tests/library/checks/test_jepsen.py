@@ -12,8 +12,9 @@ from hypothesis import HealthCheck, given, settings
 from typer.testing import CliRunner
 
 from ds101 import Message, Verdict
-from ds101.checks import Lock, Named, Queue, Register, edn, jepsen, linearizable
+from ds101.checks import Lock, Named, Queue, Register, jepsen, linearizable
 from ds101.checks.fields import hashable
+from ds101.checks.files import edn
 from ds101.cli import app
 from ds101.errors import Mistake
 from ds101.history import Operation

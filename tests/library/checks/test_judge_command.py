@@ -14,7 +14,7 @@ import pytest
 from history_writers import FORMATS, Event, done, events
 from typer.testing import CliRunner, Result
 
-from ds101.checks import history_file, history_formats
+from ds101.checks.files import history_file, history_formats
 from ds101.cli import app
 
 Judge = Callable[..., Result]

@@ -20,9 +20,10 @@ from txn_histories import (
 from typer.testing import CliRunner
 
 from ds101 import Verdict
-from ds101.checks import check_isolation, edn
-from ds101.checks.transactions import rules_for, transactions_of
-from ds101.checks.txn_replay import replay
+from ds101.checks import check_isolation
+from ds101.checks.files import edn
+from ds101.checks.transactions.records import rules_for, transactions_of
+from ds101.checks.transactions.replay import replay
 from ds101.cli import app
 from ds101.history import Operation
 

@@ -18,10 +18,12 @@ from txn_histories import LEVELS, blind_writes, database_history, oracle, small_
 from typer.testing import CliRunner
 
 from ds101 import Mistake, Verdict
-from ds101.checks import Budget, Named, check_isolation, edn, serializability, serializable
-from ds101.checks.transactions import Edge, rules_for, transactions_of
-from ds101.checks.txn_order import Arc, TopologicalOrder
-from ds101.checks.txn_replay import replay
+from ds101.checks import Budget, Named, check_isolation, serializable
+from ds101.checks.files import edn
+from ds101.checks.transactions import check as serializability
+from ds101.checks.transactions.order import Arc, TopologicalOrder
+from ds101.checks.transactions.records import Edge, rules_for, transactions_of
+from ds101.checks.transactions.replay import replay
 from ds101.cli import app
 from ds101.history import Operation
 

@@ -11,8 +11,8 @@ from gauge_lab import EXPLORED, SIMULATED, Correct, Overwriting, gauge_property,
 
 from ds101.errors import Mistake
 from ds101.labs import check, judge
-from ds101.labs.file_check import check_file
-from ds101.labs.saved_counterexamples import IGNORE_SAVED
+from ds101.labs.check_command import check_file
+from ds101.labs.checking.saved_counterexamples import IGNORE_SAVED
 from ds101.labs.specification import Effort
 
 STORE = """\

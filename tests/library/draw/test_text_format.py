@@ -17,7 +17,8 @@ from draw_samples import (
 )
 
 from ds101.draw import as_html, as_text
-from ds101.draw.text_format import call_text, duration, fit, plain, shorter_forms, text_width, truncate, wrap
+from ds101.draw.text_format import fit, shorter_forms, text_width, wrap
+from ds101.text import call_text, duration, plain, truncate
 from ds101.trace import Trace
 
 

@@ -10,12 +10,12 @@ from beginner_mistakes import Reference
 
 from autograder.mutants import reference
 from ds101 import Message, Mistake, Node, on
-from ds101.labs.checking import check, reports
-from ds101.labs.file_check import check_file
+from ds101.labs.check_command import check_file
+from ds101.labs.checking.api import check, reports
+from ds101.labs.loading.submission import loading
 from ds101.labs.mistakes.diagnosis import SILENT
 from ds101.labs.mistakes.inspection import findings_in
 from ds101.labs.specification import Effort, find_lab
-from ds101.labs.submission import loading
 
 IN_MEMORY = Effort(worlds=frozenset({"orders", "simulation"}))
 # For each lab whose parts are nodes, a part and one of its handlers.

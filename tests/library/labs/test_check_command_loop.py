@@ -10,8 +10,8 @@ import pytest
 from short_checks import limit_trials
 
 from autograder.mutants import mutant_named
-from ds101.labs.file_check import check_file
-from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED
+from ds101.labs.check_command import check_file
+from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED
 from ds101.labs.specification import Effort
 
 ENCODE = "def encode(message):\n    return len({}).to_bytes(4, 'big') + message.encode()\n"

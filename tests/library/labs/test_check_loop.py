@@ -11,9 +11,11 @@ from ds101 import Message, Node, Timer, on
 from ds101.browser.kernel import Kernel
 from ds101.checks.result import broken, holds
 from ds101.errors import Mistake
-from ds101.labs import check, checker, judge, report_display, saved_counterexamples
-from ds101.labs.replay_outcome import ReplayOutcome
-from ds101.labs.saved_counterexamples import FOLDER, IGNORE_SAVED, MAX_PER_PROPERTY, SavedCounterexamples
+from ds101.labs import check, judge
+from ds101.labs.checking import checker, saved_counterexamples
+from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, MAX_PER_PROPERTY, SavedCounterexamples
+from ds101.labs.replays.outcome import ReplayOutcome
+from ds101.labs.reports import display as report_display
 from ds101.labs.specification import Lab, Property
 from ds101.labs.stages import ModelCheckStage, SimulationStage, judge_in_stages
 from ds101.trials import Trial

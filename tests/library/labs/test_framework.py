@@ -27,7 +27,7 @@ from ds101.labs.isolated_call import (
     machine_meets_deadline,
 )
 from ds101.labs.lab01 import LAB
-from ds101.labs.report import Report
+from ds101.labs.reports.report import Report
 from ds101.labs.specification import Effort, Parts, find_lab, property_of
 from ds101.verdict import Verdict
 

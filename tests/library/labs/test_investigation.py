@@ -28,8 +28,8 @@ from ds101.checks.result import broken, holds
 from ds101.debugger import analysis
 from ds101.errors import Mistake, NotYet
 from ds101.labs import check, judge
-from ds101.labs.checking import show_report
-from ds101.labs.saved_counterexamples import IGNORE_SAVED
+from ds101.labs.checking.api import show_report
+from ds101.labs.checking.saved_counterexamples import IGNORE_SAVED
 from ds101.labs.specification import Effort
 from ds101.labs.stages import ProcessStage, SimulationStage, explain_failure, investigation, pinned_steps
 from ds101.labs.stages import simulation as simulation_stage

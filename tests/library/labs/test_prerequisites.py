@@ -6,7 +6,9 @@ from short_checks import limit_trials
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report, with_dependency_hints
 from autograder.mutants import labs, mutant_named, reference
-from ds101.labs import checking, judge, report_display
+from ds101.labs import judge
+from ds101.labs.checking import api as checking
+from ds101.labs.reports import display as report_display
 from ds101.labs.specification import Effort, find_lab
 
 SIMULATION = frozenset({"simulation"})

@@ -15,11 +15,12 @@ from typer.testing import CliRunner
 from ds101.checks.result import broken, holds
 from ds101.cli import app
 from ds101.debugger import Debugger, analysis
-from ds101.labs import check, judge, report_display
-from ds101.labs.check_interrupts import AFTER_THE_CHECK, NO_SCORE
-from ds101.labs.checker import Checker
-from ds101.labs.report_html import for_feedback
-from ds101.labs.results import POINTS_KEY
+from ds101.labs import check, judge
+from ds101.labs.checking.checker import Checker
+from ds101.labs.reports import display as report_display
+from ds101.labs.reports.html_layout import for_feedback
+from ds101.labs.reports.interrupts import AFTER_THE_CHECK, NO_SCORE
+from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.stages import investigation
 
 pytestmark = pytest.mark.usefixtures("gauge", "brief_analysis")

@@ -8,8 +8,9 @@ from lab_techniques import BLOCKED, Technique
 from autograder.mutants import Mutant, mutant_named, mutants_of
 from autograder.mutants.lab12.extensions import PRE_VOTE
 from ds101.checks.result import Requirement, broken
-from ds101.labs import judge, report_html, report_text
-from ds101.labs.checker import Checker
+from ds101.labs import judge
+from ds101.labs.checking.checker import Checker
+from ds101.labs.reports import html_layout, text_layout
 from ds101.labs.ruled_out import RuledOut, attributed
 from ds101.labs.specification import Effort, find_lab
 
@@ -42,7 +43,7 @@ def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(t
     report = report_on_task(technique)
     assert report.lab.property(technique.title).title in report.broken
     assert report.ruled_out.keys() == report.broken
-    for text in (report.text(), "".join(report_text.short_verdict(report)), report_html.without_debugger(report)):
+    for text in (report.text(), "".join(text_layout.short_verdict(report)), html_layout.without_debugger(report)):
         assert text.count("rules out") == text.count(technique.rule) == text.count("✗") == 1
 
 

@@ -9,8 +9,8 @@ from ds101.checks import Register, linearizable
 from ds101.checks.result import broken, holds
 from ds101.errors import Mistake
 from ds101.history import History
-from ds101.labs.former_stages import FORMER_STAGES
-from ds101.labs.replay_line import ReplayLine, Runtime
+from ds101.labs.replays.former_stages import FORMER_STAGES
+from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Property, find_lab
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.processes import NOT_REPRODUCED, REPRODUCED

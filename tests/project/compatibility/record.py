@@ -36,8 +36,8 @@ from paths import ROOT
 
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, on
 from ds101.labs import judge
-from ds101.labs.saved_counterexamples import FOLDER as SAVED_FOLDER
-from ds101.labs.submission import parts_in
+from ds101.labs.checking.saved_counterexamples import FOLDER as SAVED_FOLDER
+from ds101.labs.loading.submission import parts_in
 from tests.project.compatibility.public import commands, describe, public_names
 from tests.project.compatibility.stage_lines import record_stages
 

@@ -7,7 +7,6 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
 from ds101.draw.segments import Box, Row, draw_stream
-from ds101.draw.text_format import counted
 from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, OpaqueObject, Returned
 from ds101.labs.lab01.given import LIMIT, FrameTooLarge
@@ -15,6 +14,7 @@ from ds101.labs.lab01.harness.reference_parts import frame
 from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, raised, unwritten
 from ds101.labs.lab01.scenarios.streams import Text, oversized_strings, simpler_strings, valid_strings
 from ds101.labs.specification import property_of
+from ds101.text import counted
 
 ACCEPTS_LIMIT = Requirement(
     "`encode` accepts every message of up to LIMIT bytes.",

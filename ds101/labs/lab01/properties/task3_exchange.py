@@ -10,7 +10,6 @@ from itertools import accumulate
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, holds, to_do
-from ds101.draw.text_format import counted
 from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
 from ds101.labs.lab01.given import Address, Replacements, Truncated, replaced, set_buffers
@@ -31,6 +30,7 @@ from ds101.labs.lab01.scenarios.connections import (
     slow_readers,
 )
 from ds101.labs.specification import property_of
+from ds101.text import counted
 
 SENDS_WHOLE_FRAME = Requirement(
     "`exchange` sends every byte of the message's frame, even if the peer is slow to read it.",

@@ -10,7 +10,6 @@ from dataclasses import replace
 from functools import partial
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, to_do
-from ds101.draw.text_format import counted
 from ds101.errors import CrashKind, NodeError, Timeout
 from ds101.labs.formatting import format_bytes, format_value, with_crash
 from ds101.labs.lab01.given import LIMIT, Address, hosted
@@ -31,6 +30,7 @@ from ds101.labs.lab01.scenarios.connections import HELLO, BadClient, Session, ba
 from ds101.labs.specification import property_of
 from ds101.model.crashes import node_error
 from ds101.processes import Process
+from ds101.text import counted
 
 STILL_OPEN = f"the connection is still open after {STALL_TIMEOUT:g} s"
 

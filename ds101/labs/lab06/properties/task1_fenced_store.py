@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ds101.checks.fields import Named
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.history import Operation

@@ -7,7 +7,6 @@ reduced to an interleaving in which messages to the file server can be lost, whi
 from __future__ import annotations
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.draw.text_format import counted
 from ds101.event import RECONSTRUCTED, Event
 from ds101.labs.lab07.analysis.deadlines import ignored_assignment, overdue_client
 from ds101.labs.lab07.analysis.file_history import all_tasks, difference, file_history, job_of, task_of
@@ -18,6 +17,7 @@ from ds101.labs.lab07.harness.partitioner import MAX_FILLED_PARTS, RANDOM_KEYS
 from ds101.labs.lab07.stages import WORKER_DETERMINISM, WORKER_STAGES
 from ds101.labs.ruled_out import RuledOut
 from ds101.labs.specification import property_of
+from ds101.text import counted
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 

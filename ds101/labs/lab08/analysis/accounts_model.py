@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ds101.checks.budget import Budget
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.model import REFUSED, Model
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
 from ds101.history import History, Operation

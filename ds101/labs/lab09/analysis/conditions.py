@@ -9,7 +9,7 @@ from math import inf
 from operator import itemgetter
 
 from ds101.checks.budget import Budget
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.model import REFUSED, Model
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.history import Operation

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ds101.checks.budget import Budget
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
 from ds101.explorer import View

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.draw.text_format import counted
 from ds101.explorer import View
 from ds101.labs.lab12.analysis.rules import Rule
 from ds101.labs.lab12.given import LOGS, Entry, Heartbeat, RequestVote, Vote
+from ds101.text import counted
 from ds101.trials import Run
 
 NO_VOTE = "No node granted a vote."

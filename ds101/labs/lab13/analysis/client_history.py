@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ds101.checks.linearizability import linearizable
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Read, Register, Write
 from ds101.checks.result import CheckResult, first_broken, inconclusive
 from ds101.labs.lab13.analysis.local_reads import check_local_reads

@@ -1,0 +1,7 @@
+"""Running a lab's checks on a solution.
+
+- api.py                    `check` and `judge`
+- checker.py                one check: the saved counterexamples, and then the normal trials
+- saved_counterexamples.py  the files in which `check` keeps its counterexamples
+- export_solution.py        handing the solution to the judge instead, in a notebook that is being graded
+"""

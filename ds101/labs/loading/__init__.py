@@ -1,0 +1,8 @@
+"""Running a student's file or notebook to obtain the solution that it defines.
+
+- submission.py         running the statements of a file to load its parts
+- source_cells.py       reading and parsing that file
+- statement_timeout.py  the time limit for each of its statements
+- graded_kernel.py      the kernel that runs a submission during grading
+- missing_packages.py   keeping a failed import from aborting its cell during grading
+"""

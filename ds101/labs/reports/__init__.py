@@ -1,0 +1,12 @@
+"""The report that a student reads after a check.
+
+- results.py        the verdicts and the points of a check
+- report.py         `Report`, which presents those results
+- content.py        what a report says
+- prerequisites.py  the note that tells a student to fix an earlier part first
+- calls.py          the calls and commands that a report suggests
+- text_layout.py    its layout in a terminal
+- html_layout.py    its layout in a notebook and on a feedback page
+- display.py        displaying a report while it grows
+- interrupts.py     showing an interrupted check as one line
+"""

@@ -1,0 +1,6 @@
+"""A student's own copy of the course.
+
+- start.py     `ds101 start`, which creates the copy and opens it in JupyterLab
+- progress.py  reading the student's progress from the notebooks in the copy
+- upgrade.py   upgrading the copy without overwriting the student's work
+"""

@@ -1,0 +1,102 @@
+"""Formatting counts, lists of names, durations and messages for people to read.
+
+>>> counted(3, "node"), call_text("Greet", {"name": "Ada"})
+('3 nodes', "Greet(name='Ada')")
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+MAX_VALUE_LENGTH = 32  # The maximum length of a field's value on a label.
+MAX_DEPTH = 3  # The number of nesting levels that are shown.
+MAX_ITEMS = 4  # The number of items that are shown of a list or a mapping.
+
+
+def duration(seconds: float) -> str:
+    """Format a duration in the most readable unit, such as `0.3 ms`, `420 ms` or `1.25 s`."""
+    if seconds < 0.09995:
+        return f"{seconds * 1000:.1f} ms"
+    if seconds < 0.9995:
+        return f"{seconds * 1000:.0f} ms"
+    return f"{seconds:.2f} s"
+
+
+def counted(count: int, noun: str) -> str:
+    """Format a count with a singular or plural noun, such as `1 message` or `1,200 messages`."""
+    return f"{count:,} {plural(count, noun)}"
+
+
+def plural(count: float, noun: str) -> str:
+    """Return the form of a regular noun that agrees with a count, for callers that format the count themselves.
+
+    >>> plural(1, "minute"), plural(0, "minute"), plural(1.5, "minute")
+    ('minute', 'minutes', 'minutes')
+    """
+    return noun if count == 1 else f"{noun}s"
+
+
+def join_names(names: Iterable[str], conjunction: str = "and") -> str:
+    """Join one or more names as in a sentence.
+
+    >>> join_names(["n1"]), join_names(["n1", "n2"], "or"), join_names(["n1", "n2", "n3"])
+    ('n1', 'n1 or n2', 'n1, n2 and n3')
+    """
+    *first, last = names
+    return f"{', '.join(first)} {conjunction} {last}" if first else last
+
+
+def call_text(name: str, body: Mapping[str, Any], max_length: int = MAX_VALUE_LENGTH) -> str:
+    """Format a message as a constructor call, truncating each value to `max_length` characters."""
+    fields = ", ".join(f"{key}={value_text(value, max_length)}" for key, value in body.items())
+    return plain(f"{name}({fields})")
+
+
+def value_text(value: Any, max_length: int, depth: int = 1) -> str:
+    """Format a field's value as a Python literal, or as a constructor call if it is a nested message."""
+    if value is None or isinstance(value, bool | int):
+        return truncate(repr(value), max_length)
+    if isinstance(value, str):
+        return repr(truncate(value, max(4, max_length - 2)))
+    if isinstance(value, Mapping) and set(value) == {"type", "body"} and isinstance(value["body"], Mapping):
+        return (
+            "…" if depth > MAX_DEPTH else truncate(call_text(str(value["type"]), value["body"], max_length), max_length)
+        )
+    if isinstance(value, Mapping):
+        items = [f"{key!r}: {value_text(value[key], max_length, depth + 1)}" for key in list(value)[:MAX_ITEMS]]
+        return "…" if depth > MAX_DEPTH else truncate("{" + _listed(items, len(value)) + "}", max_length)
+    if isinstance(value, list | tuple | set | frozenset):
+        items = [value_text(item, max_length, depth + 1) for item in list(value)[:MAX_ITEMS]]
+        return "…" if depth > MAX_DEPTH else truncate("[" + _listed(items, len(value)) + "]", max_length)
+    return truncate(repr(value), max_length)
+
+
+def _listed(items: Sequence[str], count: int) -> str:
+    return ", ".join([*items, "…"] if count > len(items) else items)
+
+
+def truncate(text: str, max_length: int) -> str:
+    """Truncate text to at most `max_length` characters, ending it with an ellipsis if anything was removed."""
+    return text if len(text) <= max_length else text[: max(0, max_length - 1)].rstrip() + "…"
+
+
+def plain(text: str) -> str:
+    """Put text on one line, and replace characters that XML forbids or that change the writing direction."""
+    if not _UNUSUAL.search(text):
+        return text
+    return "".join(_plain_character(character) for character in text)
+
+
+_UNUSUAL = re.compile(r"[^\x20-\x7e…→–×]")
+
+
+def _plain_character(character: str) -> str:
+    if character in "\t\n\r":
+        return " "
+    category = unicodedata.category(character)
+    if category in ("Cc", "Cs", "Cf", "Co", "Cn"):  # Control, surrogate, format, private-use and unassigned.
+        return "\ufffd"
+    return character
