@@ -75,7 +75,7 @@ def test_only_supported_modules_are_imported(pattern):
     [
         ("import ds101.world.base", "ds101.world.base"),
         ("from ds101 import Node, world", "ds101.world"),
-        ("from ds101.checks import (\n    staleness,\n    edn,\n)", "ds101.checks.files.edn"),
+        ("from ds101.checks import (\n    staleness,\n    files,\n)", "ds101.checks.files"),
         ("# from ds101.labs.lab13.stages import STAGES", "ds101.labs.lab13.stages"),
         ("from ds101.labs.$lab.lab import LAB", "ds101.labs.lab50.lab"),
     ],
