@@ -46,11 +46,7 @@ Exploration(broken: the invariant "one leader" does not hold, after 4 steps; 6 s
 - timer_order.py                the order in which a node's timers can fire
 - scripted_random.py            random draws as branches of the search
 - name_audit.py                 detection of names in invariants that match nothing
-- determinism.py, hash_perturbation.py   detection of nondeterministic handlers
-- outside_inputs.py             probing of runs that use a clock, an unseeded generator or a changing global
-- reading_flow.py               following such a reading through the source code to the conditions that it decides
-- shared_variables.py           the places outside a node in which its code can keep a value
-- substitutes.py                replacements for clocks and generators, which record and force readings
+- probes/                       detection of nondeterministic handlers
 - symmetry.py, permutation.py   symmetry reduction
 - symmetry_check.py             detection of handlers and predicates that lack the declared symmetry
 - schedule.py, trace_builder.py conversion of a path to a one-line schedule and to a trace

@@ -12,8 +12,8 @@ import msgspec
 from ds101.canonical.form import CanonicalValue, renamed
 from ds101.explorer.clients import ClientLocal, ClientOperation
 from ds101.explorer.components import WIDTH
-from ds101.explorer.determinism import RestartSearch
 from ds101.explorer.message_table import Envelope, bits_of
+from ds101.explorer.probes.determinism import RestartSearch
 from ds101.explorer.space import Space, State
 from ds101.explorer.timer_order import PendingTimer
 from ds101.explorer.transitions import Event, Local

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ds101.checks.result import checking_one_of_many
-from ds101.explorer.determinism import allowing_any_set_order
+from ds101.explorer.probes.determinism import allowing_any_set_order
 from ds101.model.attribute_names import allowing_unused_names
 
 

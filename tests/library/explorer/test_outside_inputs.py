@@ -15,7 +15,7 @@ import pytest
 
 from ds101 import Node, Simulation, Timer, Verdict, explore, on
 from ds101.explorer import Exploration
-from ds101.explorer.substitutes import HIGHEST, Readings, substitute_for
+from ds101.explorer.probes.substitutes import HIGHEST, Readings, substitute_for
 from ds101.labs.any_design import accepting_any_design
 
 
