@@ -18,7 +18,7 @@ from tiers import tier_of
 
 from ds101.processes.launcher import Launcher
 
-MESSAGE = "This test starts a process, so it needs a marker such as `cluster` or `subprocess`. See CONTRIBUTING.md."
+MESSAGE = "This test starts a process, so it needs a marker such as `cluster` or `subprocess`. See docs/recipes.md."
 started: list[str] = []
 earlier_threads: set[threading.Thread] = set()
 

@@ -1,6 +1,6 @@
 """A pytest plugin that assigns each test to a tier by its markers, and selects tiers and shards.
 
-CONTRIBUTING.md describes the tiers.
+docs/recipes.md describes the tiers.
 """
 
 import argparse
