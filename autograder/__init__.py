@@ -1,5 +1,10 @@
 """The instructor's grading tools, and the mutants that test them. Start with README.md.
 
+A submission is graded in three phases. Prepare reads the notebook as untrusted input and creates a `Job`. Execute runs
+the notebook in a sandbox, where each check cell serializes the student's solution, and the judge then checks those
+solutions in separate sandboxes. A grade is held for review if a counterexample cannot be confirmed, or if the solution
+uses library code that solves a task. Record saves the scores in the gradebook.
+
 - commands.py       the `ds101` commands for instructors
 - installation.py   the locations of the grader and the built-in material, and the check of the library's version
 - wheel_hooks.py    the contents and requirements of the ds101-instructor wheel

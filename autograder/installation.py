@@ -1,6 +1,9 @@
 """Where the grader, the library and the built-in material are, both in a clone and in an installed package.
 
 This module imports only the library's version, because it must be able to refuse a library of any other release.
+
+The ds101-instructor wheel has a copy of the chapters, labs and solutions in a subfolder named `material`, which mirrors
+the repository's root. In a clone, the material is the root itself.
 """
 
 from __future__ import annotations

@@ -37,6 +37,7 @@ MATERIAL = (
     "course/source/*.md",
     "course/source/*.py",
     "docs/*.md",
+    "docs/*.svg",
     "docs/instructors/*.md",
 )
 # Grading data and editors' leftovers can be anywhere in a clone that has been used for teaching.

@@ -1,5 +1,11 @@
 """An instructor's own course folder, which uses the installed material and tracks only the instructor's files.
 
+There are three kinds of courses. A *course folder*, which `ds101 init` creates, is recognized by its
+`ds101-course.json`. It has a clone's layout, but the built-in material stays in the installed package, except for
+working copies of the labs. A *clone* is recognized by the repository's own `nbgrader_config.py`, and the material is
+part of it. An *ordinary nbgrader course* has any other `nbgrader_config.py`, or notebooks in its source folder, and
+does not use the material.
+
 - command.py         `ds101 init` and `ds101 status`, and the upgrade report before any other command
 - creation.py        creates a course from the files in template/
 - configuration.py   the entry point of the folder's nbgrader configuration file

@@ -1,4 +1,7 @@
-"""Combine the installed material with an instructor's files, for the code that expects the layout of a clone."""
+"""Combine the installed material with an instructor's files, for the code that expects the layout of a clone.
+
+Releasing and building notebooks therefore need no second implementation for a course folder.
+"""
 
 from __future__ import annotations
 

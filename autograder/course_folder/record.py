@@ -1,4 +1,7 @@
-"""The file that marks a course folder. It is kept under version control, together with the instructor's files."""
+"""The file that marks a course folder. It is kept under version control, together with the instructor's files.
+
+It records the release, the versions of the checks and the originals of the copies, from which an upgrade is reported.
+"""
 
 from __future__ import annotations
 

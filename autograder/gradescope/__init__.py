@@ -1,5 +1,7 @@
 """Grading on Gradescope. See docs/instructors/gradescope.md.
 
+Where bubblewrap is unavailable, `autograder.sandbox.supervisor` runs student code as an unprivileged user.
+
 - command.py    `ds101 gradescope`
 - archive.py    building the autograder archive, without the grading secret or the reference solution
 - settings.py   the settings that the archive passes to the grader

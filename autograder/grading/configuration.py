@@ -1,4 +1,7 @@
-"""The nbgrader settings that ds101 needs. A course's `nbgrader_config.py` applies them by calling `configure`."""
+"""The nbgrader settings that ds101 needs. A course's `nbgrader_config.py` applies them by calling `configure`.
+
+The settings are here instead of in that file so that an upgrade can change them.
+"""
 
 from __future__ import annotations
 

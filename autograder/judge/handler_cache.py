@@ -4,6 +4,10 @@ In a simulation, many handler runs repeat an earlier one, such as a follower's h
 each state and event is therefore cached, as in the explorer. If a handler draws a few small random numbers, for example
 to choose a peer, each combination of them has its own outcome. The judge still draws those numbers, so the cache tells
 the sandbox nothing. A handler that reads the clock or draws any other number is never cached.
+
+Python offers no way to copy a set together with its order. A state is therefore cached only if a copy of each of its
+sets would iterate in the same order. The exception is a simulation with more than nine nodes, whose nodes share
+sandboxes and are always copied.
 """
 
 from __future__ import annotations

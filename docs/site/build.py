@@ -28,7 +28,8 @@ ROOT = HERE.parents[1]
 NOTEBOOK_FOLDERS = ("course/", "labs/")
 NOTEBOOK_SUFFIXES = (".ipynb", ".svg", ".png")
 DOCUMENTATION = (
-    "docs/*.md", "docs/instructors/*.md", "autograder/README.md", "CONTRIBUTING.md", "CHANGELOG.md", "benchmarks/*.svg",
+    "docs/*.md", "docs/*.svg", "docs/instructors/*.md", "autograder/README.md", "CONTRIBUTING.md", "CHANGELOG.md",
+    "benchmarks/*.svg",
 )  # fmt: skip
 # The modules with reference pages, which the first table of docs/api.md lists.
 API_MODULES = ("ds101", "ds101.checks", "ds101.explorer", "ds101.trials", "ds101.processes", "ds101.proxy")

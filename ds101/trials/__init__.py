@@ -1,5 +1,9 @@
 """Randomized testing of protocols: run many trials, shrink one that fails, and store it as a single line.
 
+A *trial* specifies a reproducible run: its seed, nodes, clients and faults. Its *fault schedule* is a timed list of
+faults, usually generated from a seed. A *counterexample* is a run that violates a property, shrunk to the smallest one
+that the search could find.
+
 - trial.py          `Trial`, which specifies the nodes, workload and faults
 - run.py            `Run`, the result of a trial
 - system.py         `System`, which declares the nodes, operations and faults from which trials are generated
@@ -17,7 +21,8 @@
 - outage_search.py  long outages that begin in the middle of an exchange
 - repetition.py     the changes that both searches make to a trial that they repeat
 - fault_event.py    `FaultEvent`, a single step of a fault schedule
-- fault_schedule.py fault schedules, and functions that generate them from a seed
+- fault_schedule.py `FaultSchedule`, which injects faults at given times
+- former_generators.py the generators of schedules that fault_types.py replaced
 - fault_actions.py  how each action of a fault event begins, ends and shrinks
 - fault_timeline.py `FaultTimeline`, which reads from a trace when each fault was active
 - handmade_trace.py `TraceBuilder`, for writing traces by hand

@@ -16,7 +16,7 @@ LIBRARY = Path(ds101.__file__).parent
 PACKAGES = [init.parent for top in (LIBRARY, LIBRARY.with_name("autograder")) for init in top.rglob("__init__.py")]
 
 
-# All labs have the same anatomy, which docs/architecture.md and autograder/mutants/__init__.py describe.
+# All labs have the same anatomy, which ds101/labs/__init__.py and autograder/mutants/__init__.py describe.
 OF_ONE_LAB = re.compile(r"(labs/lab\d\d/\w+|mutants/lab\d\d)$")
 INDEXED = [package for package in PACKAGES if not OF_ONE_LAB.search(package.as_posix())]
 
@@ -37,11 +37,48 @@ def test_a_package_docstring_lists_its_files(package):
     )
 
 
-def test_every_file_that_the_architecture_page_names_exists():
-    page = (LIBRARY.parent / "docs/architecture.md").read_text(encoding="utf-8")
-    named = set(re.findall(r"`((?:\w+/)*\w+(?:\.py|/))`", page))
-    assert len(named) > 30
-    assert {name for name in named if not ((LIBRARY / name).exists() or (LIBRARY.parent / name).exists())} == set()
+# A section that is about one folder names its files without repeating the folder.
+FOLDERS_OF_SECTIONS = {
+    "Backward compatibility": ("tests/project", "tests/project/compatibility"),
+    "Adding a module": ("ds101",),
+    "Adding a lab": ("autograder/mutants/lab11",),
+    "Adding a property": ("ds101/labs/lab11", "autograder/mutants/lab11"),
+    "Testing a lab's checks": ("autograder/mutants/lab11",),
+    "The website": ("docs/site",),
+    "Your first change to the code": ("ds101",),
+}
+NOT_IN_A_CLONE = {"build/package/", "solutions/labNN_name.py"}  # The first is built, and the second is a pattern.
+PATH = re.compile(r"`((?:[\w.-]+/)*[\w.-]+(?:\.py|/))`")
+PAGES = ("docs/architecture.md", "docs/recipes.md", "CONTRIBUTING.md")
+
+
+def test_every_file_that_the_pages_for_contributors_name_exists():
+    missing = []
+    for page in PAGES:
+        text = (LIBRARY.parent / page).read_text(encoding="utf-8")
+        assert len(set(PATH.findall(text))) > 10, page
+        for section in text.split("\n## "):
+            heading = section.partition("\n")[0]
+            folders = [LIBRARY.parent / folder for folder in ("", *FOLDERS_OF_SECTIONS.get(heading, ()))]
+            for name in set(PATH.findall(section)) - NOT_IN_A_CLONE:
+                if not any((folder / name.replace("labNN", "lab11")).exists() for folder in folders):
+                    missing.append(f"{page}: {name}")
+    assert missing == []
+
+
+def test_every_link_to_a_section_of_the_pages_for_contributors_has_its_heading():
+    root = LIBRARY.parent
+    anchors = {}
+    for page in PAGES:
+        headings = re.findall(r"^#+ (.*)", (root / page).read_text(encoding="utf-8"), re.MULTILINE)
+        anchors[root / page] = {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
+    broken = []
+    for page in [*root.glob("*.md"), *root.glob("docs/*.md"), *root.glob("docs/instructors/*.md")]:
+        for file, anchor in re.findall(r"\]\(([\w./-]*)#([\w-]+)\)", page.read_text(encoding="utf-8")):
+            target = (page.parent / (file or page.name)).resolve()
+            if target in anchors and anchor not in anchors[target]:
+                broken.append(f"{page.name}: {file}#{anchor}")
+    assert broken == []
 
 
 @pytest.mark.slow

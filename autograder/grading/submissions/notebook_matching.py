@@ -1,6 +1,9 @@
 """Match submitted files to the notebooks of a lab that has several.
 
 Content decides before the file's name does, because a notebook that is graded as the wrong one would simply score zero.
+
+Each notebook has its own `Source`. They are graded in turn, and their results are recorded under the key
+`LAB/NOTEBOOK`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Run jobs on an existing Dask cluster. This is the only module that needs Dask."""
+"""Run jobs on an existing Dask cluster. This is the only module that needs Dask.
+
+A failure of the cluster is retried, and is never recorded as a grade.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 Each counterexample is one file, named after the digest of its content. So concurrent checks never write to the same
 file, and a file that was damaged, edited or merged is recognized. Such a file is neither used nor deleted: an edited
 run might lie outside the lab's system model, and fail a correct solution.
+
+A file holds both the run as it was found and its shrunk form. The first decides the verdict, because every correct
+solution passes a run that the stage generated. The second explains the failure.
 """
 
 from __future__ import annotations

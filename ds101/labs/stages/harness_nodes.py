@@ -4,6 +4,9 @@ A node is the student's if its class extends one of the parts. Every other node 
 `ds101.labs.stages.extra_messages` keeps unexpected types away from the harness. A message of an expected type can still
 have values that the protocol does not allow. A handler says so by raising `ProtocolViolationError`, and any other
 exception that the message causes is reported in the same way.
+
+A reply that the lab's `REPLIES` does not list also fails the run. An exception in a harness node that no student's
+message caused is a bug in the lab, and makes the result inconclusive.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""`Violations`, in which a reference model collects the rules that a run breaks."""
+"""`Violations`, in which a reference model collects the rules that a run breaks.
+
+A reference model makes one pass over a trace, and keeps the first violation of each rule. The properties share that
+pass through `Run.analysis`.
+"""
 
 from __future__ import annotations
 
