@@ -11,6 +11,7 @@ The programming model and its runtimes:
 Recording and analyzing a run:
 
 - trace.py, event.py  the events of a run
+- event_pairs.py      pairing each fault with its end, and each send with its delivery or drop
 - history.py          the requests that clients made and the replies that they received
 - draw/, live/        space-time diagrams and animations of a trace
 - checks/             checks on histories, states and traces, such as `linearizable`

@@ -19,6 +19,7 @@ from ds101.checks.result import CheckResult, broken, check, holds, inconclusive,
 from ds101.checks.values import same
 from ds101.draw.timeline import clock
 from ds101.errors import Mistake
+from ds101.event_pairs import fault_intervals
 from ds101.text import counted, join_names
 from ds101.trace import Trace, by_number
 from ds101.units import Seconds
@@ -115,16 +116,10 @@ def healed_at(trace: Trace) -> Seconds | None:
     """
     if trace.cut:
         return None
-    active: set[object] = set()
-    healed = 0.0
-    for event in trace:
-        if event.kind == "partition":
-            active.add(event.body.get("fault"))
-        elif event.kind == "heal":
-            ended = event.body.get("fault")
-            active = set() if ended is None else active - {ended}
-            healed = event.at
-    return None if active else healed
+    if any(partition.end is None for partition in fault_intervals(trace, kind="partition")):
+        return None
+    # Every heal counts, including that of a link fault and that of a partition that began before a filtered trace.
+    return max((event.at for event in trace if event.kind == "heal"), default=0.0)
 
 
 def _check_values(values: object) -> None:

@@ -18,6 +18,7 @@ from ds101.debugger.recording import Function, Recording, Step
 from ds101.debugger.stops import Stop, stops_of
 from ds101.draw.notes import format_cause
 from ds101.event import Event, base_name
+from ds101.event_pairs import messages
 from ds101.live.player import row_numbers
 from ds101.text import duration
 from ds101.trace import Trace
@@ -55,10 +56,9 @@ class Payload:
         self.events = {event.id: event for event in recording.trace}
         self.stop_of = {event.id: index for index, stop in enumerate(self.stops) for event in stop.events}
         self.lines = {send.event.id: send.line for step in recording.steps for send in step.sends}
-        self.fates: dict[str | None, list[Event]] = defaultdict(list)  # The deliveries and losses of each send.
-        for event in recording.trace:
-            if event.kind in ("deliver", "drop"):
-                self.fates[event.cause].append(event)
+        self.fates: dict[str, list[Event]] = defaultdict(list)  # The deliveries and losses of each send.
+        for send, fate in messages(recording.trace):
+            self.fates[send.id].append(fate)
 
     def kept_stops(self, radius: int | None) -> list[int]:
         """Return the indexes of the stops to keep. The last index is one past the last stop, and stands for the end."""

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ds101.debugger.recording import Recording, Step
 from ds101.draw import diagram
-from ds101.draw.build_diagram import INVISIBLE_FAULTS
+from ds101.draw.build_diagram import INVISIBLE_FAULTS, healed_links
 from ds101.draw.notes import format_cause, format_skew, format_world_event
 from ds101.event import Event, base_name
 from ds101.text import truncate
@@ -41,17 +41,15 @@ class Stop:
 def stops_of(recording: Recording) -> list[Stop]:
     """Return the stops of a run, in order."""
     steps = {step.event.id: step for step in recording.steps}
-    faults: dict[str, Event] = {}  # The event that began each fault, by the fault's name.
+    links = healed_links(recording.trace)
     stops: list[Stop] = []
     for event in recording.trace:
-        if event.kind in ("partition", "link"):
-            faults[str(event.body.get("fault"))] = event
         if event.kind == "change" or (event.kind == "heal" and event.detail in INVISIBLE_FAULTS):
             continue
         if stops and _belongs_to(stops[-1], event):
             stops[-1].events.append(event)
         else:
-            stops.append(Stop([event], _title(event, faults), steps.get(event.id)))
+            stops.append(Stop([event], _title(event, links), steps.get(event.id)))
     own_nodes = recording.own_nodes
     for stop in stops:
         if stop.step and stop.event.node in own_nodes:
@@ -74,10 +72,10 @@ def _belongs_to(stop: Stop, event: Event) -> bool:
     return event.kind in EFFECTS and event.cause == stop.event.id
 
 
-def _title(event: Event, faults: Mapping[str, Event]) -> str:
+def _title(event: Event, links: Mapping[str, Event]) -> str:
     node, sender, receiver = event.node, base_name(event.src), base_name(event.dst)
     if not node:
-        earlier = faults.get(str(event.body.get("fault")))
+        earlier = links.get(event.id)
         text = format_world_event(diagram.Step("", event, 0, earlier=earlier))
         return text[:1].upper() + text[1:]
     match event.kind:

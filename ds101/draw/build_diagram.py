@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import takewhile
 from operator import attrgetter
 
 from ds101.draw.diagram import OTHERS, DiagramModel, MessagePath, Step
 from ds101.event import RECONSTRUCTED, Event, Events, base_name
+from ds101.event_pairs import fault_intervals
 from ds101.gc_pause import gc_paused
 
 # These events belong to the step of the event that caused them. Timers are shown when they fire, not when they are set.
@@ -30,7 +31,8 @@ def diagram_model(trace: Events, *, in_report: bool = False) -> DiagramModel:
     addresses = {*map(attrgetter("src"), trace.events), *map(attrgetter("dst"), trace.events)}
     hidden_nodes = set(map(base_name, addresses)) - {"", *trace.nodes}
     extra_lane = min(hidden_nodes) if len(hidden_nodes) == 1 else _unused_lane_name(trace.nodes)
-    builder = _Builder(trace.nodes, dict.fromkeys(sorted(hidden_nodes), extra_lane), addresses)
+    lane_of_hidden = dict.fromkeys(sorted(hidden_nodes), extra_lane)
+    builder = _Builder(trace.nodes, lane_of_hidden, addresses, healed_links(trace.events))
     for event in trace.events:
         if event.kind in MESSAGES:
             builder.add_message(event)
@@ -82,13 +84,28 @@ def _unused_lane_name(names: Sequence[str]) -> str:
     return name
 
 
+def healed_links(events: Iterable[Event]) -> dict[str, Event]:
+    """Return the event that began each link fault, by the ID of the "heal" event that ends that fault alone."""
+    links = {}
+    for link in fault_intervals(events, kind="link"):
+        if link.end is not None and "fault" in link.end.body:
+            links[link.end.id] = link.begin
+    return links
+
+
 def is_retry(event: Event, step: Step) -> bool:
     """Return whether the event resends the request of the call that began in `step`."""
     return event.kind == "send" and step.head.kind == "invoke" and bool(step.departures)
 
 
 class _Builder:
-    def __init__(self, lanes: Sequence[str], lane_of_hidden: dict[str, str], addresses: Collection[str]) -> None:
+    def __init__(
+        self,
+        lanes: Sequence[str],
+        lane_of_hidden: dict[str, str],
+        addresses: Collection[str],
+        healed: Mapping[str, Event],
+    ) -> None:
         self._lanes = {"", *lanes}
         self._lane_of = lane_of_hidden
         self._name_at = {address: base_name(address) for address in addresses}
@@ -100,7 +117,7 @@ class _Builder:
         self.clients = {name for address, name in self._name_at.items() if "." in address}
         self._step_of: dict[str | None, Step] = {}  # By the ID of any event in the step.
         self._latest: dict[str, Step] = {}  # By lane.
-        self._faults: dict[str, Event] = {}  # By fault name.
+        self._healed_links = healed
         self.paths_by_send: dict[str, list[MessagePath]] = {}  # By the ID of the send event.
 
     def add_message(self, event: Event) -> None:
@@ -151,7 +168,7 @@ class _Builder:
         kind = event.kind
         has_lane = lane in self._lanes or (kind in MESSAGES and lane in self._lane_of.values())
         is_shown = has_lane and kind not in SILENT
-        earlier = self._earlier_event(event, lane) if kind == "send" or kind in GLOBAL_KINDS else None
+        earlier = self._earlier_event(event, lane) if kind in ("send", "heal") else None
         step = Step(lane, event, len(self.steps) if is_shown else NOT_SHOWN, [event], earlier, [], [])
         if is_shown:
             self.steps.append(step)
@@ -159,10 +176,8 @@ class _Builder:
         return step
 
     def _earlier_event(self, event: Event, lane: str) -> Event | None:
-        if event.kind in ("partition", "link"):
-            self._faults[str(event.body.get("fault", event.id))] = event
         if event.kind == "heal":
-            return self._faults.get(str(event.body.get("fault")))
+            return self._healed_links.get(event.id)
         call_step = self._step_of.get(event.cause or "")
         return (
             call_step.head if call_step is not None and call_step.lane == lane and is_retry(event, call_step) else None

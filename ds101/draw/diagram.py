@@ -27,7 +27,7 @@ class Step:
     head: Event
     index: int  # The position among the steps of the trace, or NOT_SHOWN.
     events: list[Event] = field(default_factory=list)  # The head comes first.
-    earlier: Event | None = None  # The partition that this step heals, or the call that it retries.
+    earlier: Event | None = None  # The link fault that this step heals, or the call that it retries.
     arrivals: list[MessagePath] = field(default_factory=list)
     departures: list[MessagePath] = field(default_factory=list)
 

@@ -140,7 +140,7 @@ def format_world_event(step: Step) -> str:
     if event.kind == "partition":
         return f"partition {format_sides(event.body)}".rstrip()
     if event.kind == "heal":
-        if earlier is not None and earlier.kind == "link":
+        if earlier is not None:
             return f"link {_ends(earlier.body)} restored"
         return "link restored" if event.detail == "link" else "partition healed"
     if "a" not in event.body:

@@ -14,6 +14,7 @@ from ds101.draw.layout import Layout
 from ds101.draw.notes import format_sides
 from ds101.draw.selection import Gap
 from ds101.event import Event
+from ds101.event_pairs import fault_intervals
 
 ORDINARY_KINDS = frozenset({"send", "deliver", "set", "fire", "change"})  # These neither begin nor end a span.
 CHANGES = {"crash": "down", "restart": "up", "start": "up", "pause": "paused", "resume": "up"}
@@ -78,7 +79,8 @@ class _SpanTracker:
         self.spans = Spans()
         self._since = dict.fromkeys(layout.lanes, layout.top)
         self._state = dict.fromkeys(layout.lanes, "up")
-        self._partitions: dict[str, tuple[Mapping[str, Any], float]] = {}  # Active partitions, by fault name.
+        self._partition_events: list[Event] = []
+        self._heights: dict[str, float] = {}  # The y coordinate of each of those events, by its ID.
         self._open: dict[str, tuple[Event, float, int]] = {}  # Pending calls, by the ID of the invocation.
 
     def add(self, step: Step, y: float) -> None:
@@ -87,12 +89,9 @@ class _SpanTracker:
                 continue
             if event.kind in CHANGES and event.node in self._state:
                 self._change(event.node, CHANGES[event.kind], y)
-            elif event.kind == "partition":
-                self._partitions[str(event.body.get("fault", event.id))] = (event.body, y)
-            elif event.kind == "heal":
-                names = [str(event.body["fault"])] if "fault" in event.body else list(self._partitions)
-                for name in names:
-                    self._heal(name, y)
+            elif event.kind in ("partition", "heal"):
+                self._partition_events.append(event)
+                self._heights[event.id] = y
             elif event.kind == "invoke" and event.node in self._state:
                 taken = {column for other, _, column in self._open.values() if other.node == event.node}
                 column = next(number for number in range(len(taken) + 1) if number not in taken)
@@ -103,8 +102,7 @@ class _SpanTracker:
     def finish(self) -> Spans:
         for lane in self.layout.lanes:
             self._change(lane, "end", self.layout.bottom)
-        for name in list(self._partitions):
-            self._heal(name, self.layout.bottom)
+        self._add_walls()
         for invoked in list(self._open):
             self._complete(invoked, None, self.layout.bottom)
         return self.spans
@@ -121,14 +119,24 @@ class _SpanTracker:
         detail = event.detail if event is not None else "no reply yet"
         self.spans.calls.append(Call(call.node, since, y, column, event.kind if event else "", detail))
 
-    def _heal(self, name: str, y: float) -> None:
-        if name not in self._partitions:
-            return
-        body, since = self._partitions.pop(name)
+    def _add_walls(self) -> None:
+        partitions = fault_intervals(self._partition_events)
+        # A wall moves aside for the walls that ended while it stood, so they are added in the order in which they end.
+        positions = {event.id: position for position, event in enumerate(self._partition_events)}
+        healed = [(partition.begin, partition.end) for partition in partitions if partition.end is not None]
+        for begin, end in sorted(healed, key=lambda pair: positions[pair[1].id]):
+            self._add_wall(begin, self._heights[end.id])
+        for partition in partitions:
+            if partition.end is None:
+                self._add_wall(partition.begin, self.layout.bottom)
+
+    def _add_wall(self, partition: Event, bottom: float) -> None:
+        body = partition.body
+        top = self._heights[partition.id]
         sides, one_way = format_sides(body), bool(body.get("one_way"))
         for x in _between_sides(body, self.layout):
-            overlapping = [wall for wall in self.spans.walls if abs(wall.x - x) < WALL and wall.bottom > since]
-            self.spans.walls.append(Wall(x + WALL * 0.6 * len(overlapping), since, y, sides, one_way))
+            overlapping = [wall for wall in self.spans.walls if abs(wall.x - x) < WALL and wall.bottom > top]
+            self.spans.walls.append(Wall(x + WALL * 0.6 * len(overlapping), top, bottom, sides, one_way))
 
 
 def _between_sides(body: Mapping[str, Any], layout: Layout) -> list[float]:

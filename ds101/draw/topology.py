@@ -21,6 +21,7 @@ from ds101.draw.style import ROOT, stylesheet
 from ds101.draw.svg import SvgCanvas, line, number, path, rectangle, text
 from ds101.draw.text_format import text_width
 from ds101.event import Events, base_name, by_number
+from ds101.event_pairs import fault_intervals
 from ds101.text import plain
 
 HALF_HEIGHT = 14  # Half the height of a node's box, in pixels.
@@ -89,13 +90,7 @@ def _links_of(trace: Events) -> list[Link]:
 
 
 def _nodes_down_at_end(trace: Events) -> set[str]:
-    down: set[str] = set()
-    for event in trace.events:
-        if event.kind == "crash":
-            down.add(event.node)
-        elif event.kind == "restart":
-            down.discard(event.node)
-    return down
+    return {crash.begin.node for crash in fault_intervals(trace.events, kind="crash") if crash.end is None}
 
 
 def _places(names: Sequence[str]) -> dict[str, Point]:

@@ -24,6 +24,7 @@ from ds101.draw.style import ANIMATION_DARK, ANIMATION_LIGHT, TYPES, variables
 from ds101.draw.text_format import fit, text_width
 from ds101.errors import Mistake
 from ds101.event import Event, Events, base_name
+from ds101.event_pairs import fault_intervals, messages
 from ds101.live.trace_columns import HIDDEN_KINDS, default_fields, roles_of, values_of
 from ds101.text import plain
 from ds101.units import Seconds
@@ -102,13 +103,10 @@ class _Animation:
         self.fields = tuple(fields) if fields is not None else default_fields(self.events)
         names = [name for name in trace.nodes if any(event.node == name for event in self.events)] or list(trace.nodes)
         self.places = {name: _on_circle(number, len(names)) for number, name in enumerate(names)}
-        sent = {event.id: event for event in self.events if event.kind == "send"}
-        ends = [event for event in self.events if event.kind in ("deliver", "drop") and event.cause in sent]
-        self.when = self._playback_times(slow or _default_slowdown([(sent[str(end.cause)], end) for end in ends]))
+        flights = list(messages(self.events))
+        self.when = self._playback_times(slow or _default_slowdown(flights))
         self.flights = [
-            (sent[str(end.cause)], end)
-            for end in ends
-            if {base_name(end.src), base_name(end.dst)} <= self.places.keys()
+            (sent, end) for sent, end in flights if {base_name(end.src), base_name(end.dst)} <= self.places.keys()
         ]
         self.types = list(dict.fromkeys(end.type for _, end in self.flights))
         self.length = max(self.when.values(), default=0.0) + END_PAUSE
@@ -138,13 +136,13 @@ class _Animation:
 
     def _partitions(self) -> Iterator[tuple[Seconds, Seconds, dict[str, str]]]:
         """Yield the start and end of each partition, and the letter of each node's side."""
-        healed = {event.body.get("fault"): self.when[event.id] for event in self.events if event.kind == "heal"}
-        for event in self.events:
-            if event.kind == "partition":
-                sides = {
-                    name: chr(65 + number % 26) for number, side in enumerate(event.body["sides"]) for name in side
-                }
-                yield self.when[event.id], healed.get(event.body.get("fault"), self.length), sides
+        for partition in fault_intervals(self.events, kind="partition"):
+            end = self.length
+            if partition.end is not None:
+                end = self.when[partition.end.id]
+            sides = partition.begin.body["sides"]
+            letters = {name: chr(65 + number % 26) for number, side in enumerate(sides) for name in side}
+            yield self.when[partition.begin.id], end, letters
 
     def messages(self) -> Iterator[str]:
         for sent, end in self.flights:

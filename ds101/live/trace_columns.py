@@ -19,6 +19,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ds101.event import Event, Events, base_name
+from ds101.event_pairs import fault_intervals
 from ds101.live.replicated_logs import ReplicatedLogs
 from ds101.live.roles import role_of
 from ds101.live.timeouts import Timeouts
@@ -62,7 +63,6 @@ class TapeWriter:
         self.logs = ReplicatedLogs()
         self._numbers: dict[str, int] = {}  # Row numbers by event ID.
         self._clients: set[str] = set()
-        self._partitions: dict[str, list[Any]] = {}  # Partitions by fault name.
         self._latest_rows: dict[str, int] = {}  # The latest row of each node.
         self._timeouts = Timeouts()
 
@@ -81,11 +81,6 @@ class TapeWriter:
             self._timeouts.add(event, row)
             self.logs.add(event, row)
             self._clients.update(base_name(end) for end in (event.src, event.dst) if "." in end)
-            if event.kind == "partition":
-                sides, one_way = event.body["sides"], bool(event.body.get("one_way"))
-                self._partitions[str(event.body.get("fault", row))] = [row, -1, sides, one_way]
-            elif event.kind == "heal" and (ended := self._partitions.get(str(event.body.get("fault")))):
-                ended[1] = row
 
     def restarted(self) -> TapeWriter:
         """Return a new tape that contains only the events needed to show each node's current state."""
@@ -133,10 +128,19 @@ class TapeWriter:
             "cols": columns,
             "values": values,
             "valuesSince": since,
-            "cuts": list(self._partitions.values()),
+            "cuts": list(self._cuts()),
             "timeout": self._timeouts.encoded() if self.timed else None,
             "logs": self.logs.encoded(),
         }
+
+    def _cuts(self) -> Iterator[list[Any]]:
+        """Yield each partition's first row, its last row or -1, its sides, and whether it is one-way."""
+        for partition in fault_intervals(self.events, kind="partition"):
+            last_row = -1
+            if partition.end is not None:
+                last_row = self._numbers[partition.end.id]
+            body = partition.begin.body
+            yield [self._numbers[partition.begin.id], last_row, body["sides"], bool(body.get("one_way"))]
 
     def _attribute_changes(self, fields: Sequence[str], since: int) -> Iterator[Change]:
         for row, event in enumerate(self.events[since:], start=since):

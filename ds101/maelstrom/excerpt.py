@@ -9,6 +9,7 @@ from math import inf, nextafter
 from typing import Any
 
 from ds101.event import Event, base_name
+from ds101.event_pairs import fault_intervals, messages
 from ds101.history import Operation
 from ds101.maelstrom.relevance import (
     IMMEDIATE,
@@ -24,13 +25,11 @@ from ds101.maelstrom.relevance import (
 )
 from ds101.text import MAX_ITEMS, counted, join_names
 from ds101.trace import Trace
-from ds101.units import Seconds
 
 MAX_OPERATIONS = 6
 MAX_NODES = 4  # The nodes of the operations get a lane even if there are more.
 MAX_MESSAGES = 14  # between nodes
 MAX_FAULTS = 4
-FAULT_ENDS = {"partition": "heal", "crash": "restart", "pause": "resume"}
 DISCARDED = "It keeps only the most recent events, so use a lower --time-limit or --rate to see these messages."
 
 
@@ -179,39 +178,32 @@ def _missing_values(call: TracedCall, operations: Sequence[Operation]) -> Iterat
 def _faults(trace: Trace, nodes: Collection[str], shown: Sequence[Event]) -> list[Event]:
     """Return the beginnings and ends of the faults that bear on the events that are shown."""
     times = [event.at for event in shown]
-    sent = {event.id: event.at for event in shown if event.kind == "send"}
+    sent_at = {end.id: send.at for send, end in messages(shown)}
     drops = [event for event in shown if event.kind == "drop" and event.detail == "partition"]
     visible = {*nodes, *(node for drop in drops for node in (drop.src, drop.dst))}
     # A crash erases state, so it matters anywhere between two operations, or before an operation that stands alone.
     since = min(times) if sum(event.kind == "invoke" for event in shown) > 1 else -inf
-    unexplained, relevant = drops, []
-    for first, *end in _intervals(trace, max(times)):
-        began, ended = first.at, end[0].at if end else inf
+    unexplained = drops
+    relevant = []
+    until = max(times)
+    for fault in fault_intervals(takewhile(lambda event: event.at <= until, trace)):
+        first = fault.begin
+        began = first.at
+        ended = fault.ended_at
         covers_an_event = any(began <= time <= ended for time in times)
         if first.kind == "partition":
             sides = [kept for side in first.body["sides"] if (kept := [node for node in side if node in visible])]
             caused = [drop for drop in unexplained if drop.at <= ended and _separates(sides, drop.src, drop.dst)]
             unexplained = [drop for drop in unexplained if drop not in caused]
             # The trace records a partition once all nodes have applied it, which may be after its first drop.
-            began = min([began, *(nextafter(sent[str(drop.cause)], -inf) for drop in caused if drop.at < began)])
+            began = min([began, *(nextafter(sent_at[drop.id], -inf) for drop in caused if drop.at < began)])
             if caused or (covers_an_event and len(sides) > 1 and not drops):
-                relevant.append([replace(first, at=began, body={**first.body, "sides": sides}), *end])
+                relevant.append(replace(fault, begin=replace(first, at=began, body={**first.body, "sides": sides})))
         elif first.node in nodes and (covers_an_event or (first.kind == "crash" and began >= since)):
-            relevant.append([first, *end])
-    return [event for fault in relevant[:MAX_FAULTS] for event in fault]
-
-
-def _intervals(trace: Trace, until: Seconds) -> list[list[Event]]:
-    """Return the event that began each fault, together with the one that ended it if that came in time."""
-    intervals: list[list[Event]] = []
-    active: dict[tuple[str, str], list[Event]] = {}
-    for event in takewhile(lambda event: event.at <= until, trace):
-        if event.kind in FAULT_ENDS:
-            intervals.append([event])
-            active[FAULT_ENDS[event.kind], event.body.get("fault", event.node)] = intervals[-1]
-        elif event.kind in FAULT_ENDS.values():
-            active.pop((event.kind, event.body.get("fault", event.node)), []).append(event)
-    return intervals
+            relevant.append(fault)
+    # The crash of a paused node belongs to two faults, but must be drawn only once.
+    by_id = {event.id: event for fault in relevant[:MAX_FAULTS] for event in (fault.begin, fault.end) if event}
+    return list(by_id.values())
 
 
 def _separates(sides: Sequence[Sequence[str]], first: str, second: str) -> bool:

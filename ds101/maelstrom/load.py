@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 import psutil
 
 from ds101.checks.result import holds, inconclusive
+from ds101.event_pairs import messages
 from ds101.maelstrom.run import InjectedFault
 from ds101.maelstrom.settings import Settings
 from ds101.maelstrom.workloads.base import Finding
@@ -103,14 +104,12 @@ def wait_for_recovery(world: World, seconds: Seconds, limit: Seconds) -> Seconds
 def late_messages(trace: Trace, settings: Settings, faults: Sequence[InjectedFault], since: Seconds = 0.0) -> float:
     """Return the fraction of the messages between nodes that arrived late, apart from those that a fault delayed."""
     nodes = set(settings.nodes)
-    sent = {event.id: event.at for event in trace if event.kind == "send" and event.src in nodes}
     stops = [fault for fault in faults if fault.stopped]
-    late = [
-        event.at - sent[event.cause] > settings.latency + MAX_DELAY
-        for event in trace
-        if event.kind == "deliver" and event.at >= since and event.cause in sent and event.dst in nodes
-        if not any(fault.overlaps(sent[event.cause], event.at) for fault in stops)
-    ]
+    late = []
+    for send, end in messages(trace):
+        is_measured = end.kind == "deliver" and end.at >= since and send.src in nodes and end.dst in nodes
+        if is_measured and not any(fault.overlaps(send.at, end.at) for fault in stops):
+            late.append(end.at - send.at > settings.latency + MAX_DELAY)
     return sum(late) / len(late) if late else 0.0
 
 

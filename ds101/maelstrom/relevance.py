@@ -15,6 +15,7 @@ from typing import Any
 import msgspec
 
 from ds101.event import NOT_KEPT, Event
+from ds101.event_pairs import messages
 from ds101.history import Operation
 from ds101.trace import Trace
 from ds101.units import Seconds
@@ -60,12 +61,9 @@ def fields_of(event: Event) -> dict[str, Any]:
 
 def transfers_in(trace: Trace) -> list[Transfer]:
     """Return the messages of a trace, in the order in which they were sent."""
-    transfers: dict[str | None, Transfer] = {}
-    for event in trace:
-        if event.kind == "send":
-            transfers[event.id] = Transfer(event)
-        elif event.kind in ("deliver", "drop") and event.cause in transfers:
-            transfers[event.cause].end = event
+    transfers = {event.id: Transfer(event) for event in trace if event.kind == "send"}
+    for send, end in messages(trace):
+        transfers[send.id].end = end
     return list(transfers.values())
 
 

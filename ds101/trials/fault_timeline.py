@@ -18,16 +18,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from math import inf
-from typing import Any
 
+from ds101.event_pairs import FAULT_EVENTS, NODE_EVENTS, fault_intervals, messages
 from ds101.model.attribute_names import unused_names_allowed
 from ds101.model.known_names import PARTICIPANT
 from ds101.trace import Event, Trace
 from ds101.units import Seconds
 from ds101.world.faults import Held, Link, Partition, StaleLink, bounds
 
-NODE_EVENTS = {"crash": True, "pause": True, "restart": False, "resume": False}  # True if the node is down afterward.
-LINK_EVENTS = ("partition", "link", "heal")
 LinkFault = Partition | Link | Held
 CALL_ENDED = "the call has ended"  # The detail of a drop event for a reply that no client is waiting for.
 
@@ -58,42 +56,27 @@ class FaultTimeline:
 
     def __init__(self, trace: Trace, margin: Seconds = 0.0) -> None:
         self.nodes, self.margin = tuple(event.node for event in trace if event.kind == "start"), margin
-        self.last_change: Seconds = 0.0  # The last time that a fault began or ended.
         self._known = trace.known
+        self._lost = [
+            Span(event.at, event.at) for event in trace if event.kind == "drop" and event.detail != CALL_ENDED
+        ]
+        changes = [event for event in trace if event.kind in FAULT_EVENTS]
+        # The last time that a fault began or ended.
+        self.last_change: Seconds = max([0.0, *(event.at for event in changes)])
         self._down: dict[str, list[Span]] = {}
-        self._links: list[tuple[str, LinkFault, Span]] = []
-        self._lost: list[Span] = []
-        for event in trace:
-            if event.kind in NODE_EVENTS:
-                self._record_node_event(event)
-            elif event.kind in LINK_EVENTS:
-                self._record_link_event(event)
-            elif event.kind == "drop" and event.detail != CALL_ENDED:
-                self._lost.append(Span(event.at, event.at))
-            if event.kind in NODE_EVENTS or event.kind in LINK_EVENTS:
-                self.last_change = max(self.last_change, event.at)
-
-    def _record_node_event(self, event: Event) -> None:
-        spans = self._down.setdefault(event.node, [])
-        if spans and spans[-1].end == inf:
-            spans[-1].end = event.at
-        if NODE_EVENTS[event.kind]:
-            spans.append(Span(event.at))
-
-    def _record_link_event(self, event: Event) -> None:
-        if event.kind != "heal":
-            fault = fault_of(event)
-            self._links.append((str(event.body["fault"]), fault, Span(event.at, max_delay=longest_delay(fault))))
-            return
-        ended = event.body.get("fault")
-        for name, _, span in self._links:
-            if span.end == inf and ended in (None, name):
-                span.end = event.at
+        self._links: list[tuple[LinkFault, Span]] = []
+        for interval in fault_intervals(changes):
+            begin = interval.begin
+            if begin.kind in NODE_EVENTS:
+                self._down.setdefault(begin.node, []).append(Span(begin.at, interval.ended_at))
+            else:
+                fault = fault_of(begin)
+                self._links.append((fault, Span(begin.at, interval.ended_at, longest_delay(fault))))
 
     @property
     def down(self) -> frozenset[str]:
         """The nodes that are crashed or paused at the end of the run."""
-        return frozenset(node for node, spans in self._down.items() if spans and spans[-1].end == inf)
+        return frozenset(node for node, spans in self._down.items() if spans[-1].end == inf)
 
     def runs(self, node: str, begin: Seconds, end: Seconds) -> bool:
         """Return whether a node was running throughout the interval."""
@@ -108,7 +91,7 @@ class FaultTimeline:
 
         A link whose messages are held back does not count as connected.
         """
-        lossy = (span for _, fault, span in self._links if can_lose(fault, a, b) or can_lose(fault, b, a))
+        lossy = (span for fault, span in self._links if can_lose(fault, a, b) or can_lose(fault, b, a))
         return self.runs(a, begin, end) and self.runs(b, begin, end) and not self._any_overlaps(lossy, begin, end)
 
     def reachable(self, node: str, begin: Seconds, end: Seconds) -> tuple[str, ...]:
@@ -130,7 +113,7 @@ class FaultTimeline:
     def _fault_spans(self) -> Iterator[Span]:
         for spans in self._down.values():
             yield from spans
-        yield from (span for _, _, span in self._links)
+        yield from (span for _, span in self._links)
 
     def _any_overlaps(self, spans: Iterable[Span], begin: Seconds, end: Seconds) -> bool:
         return any(span.overlaps(begin - self.margin, end + self.margin) for span in spans)
@@ -164,8 +147,5 @@ def longest_delay(fault: LinkFault) -> Seconds:
 
 def longest_latency(trace: Trace, since: Seconds = 0.0) -> Seconds:
     """Return the longest latency of any message that was sent at or after `since`."""
-    sent: dict[Any, Seconds] = {event.id: event.at for event in trace if event.kind == "send" and event.at >= since}
-    return max(
-        (event.at - sent[event.cause] for event in trace if event.kind == "deliver" and event.cause in sent),
-        default=0.0,
-    )
+    latencies = [end.at - send.at for send, end in messages(trace) if end.kind == "deliver" and send.at >= since]
+    return max(latencies, default=0.0)

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ds101.event_pairs import LINK_EVENTS, NODE_EVENTS
 from ds101.history import History, Operation
 from ds101.trace import Trace
 from ds101.trials.arguments import invalid
 from ds101.trials.evaluation import Check, evaluate, same_rule, validate_check
-from ds101.trials.fault_timeline import LINK_EVENTS, NODE_EVENTS, Span
+from ds101.trials.fault_timeline import Span
 from ds101.trials.trial import Run
 from ds101.verdict import Verdict
 

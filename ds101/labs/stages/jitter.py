@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Self
 
 from ds101.cluster.cluster import Cluster
+from ds101.event_pairs import messages
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 
@@ -62,15 +63,12 @@ class JitterProbe:
 
 def largest_delay(world: Cluster) -> float:
     """Return the longest time, in seconds, that a message was in flight or that a timer was overdue."""
-    sent_at: dict[str, float] = {}
+    trace = world.trace
+    latencies = [end.at - send.at for send, end in messages(trace) if end.kind == "deliver"]
+    delay = max([0.0, *latencies])
     fired_at: dict[str, float] = {}
-    delay = 0.0
-    for event in world.trace:
-        if event.kind == "send":
-            sent_at[event.id] = event.at
-        elif event.kind == "deliver" and event.cause in sent_at:
-            delay = max(delay, event.at - sent_at[event.cause])
-        elif event.kind == "fire":
+    for event in trace:
+        if event.kind == "fire":
             delay = max(delay, event.at - fired_at.get(event.node, event.at - BEAT_INTERVAL) - BEAT_INTERVAL)
             fired_at[event.node] = event.at
     return delay

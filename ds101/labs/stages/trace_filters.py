@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from ds101.event_pairs import LINK_EVENTS, NODE_EVENTS
 from ds101.trace import Trace
-from ds101.trials.fault_timeline import LINK_EVENTS, NODE_EVENTS
 
 KEPT_KINDS = ("start", "skew", "error", "invoke", "ok", "fail", "info", *NODE_EVENTS, *LINK_EVENTS)
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from ds101.event_pairs import NODE_EVENTS
 from ds101.trace import Trace
-from ds101.trials.fault_timeline import NODE_EVENTS
 
 MAX_STEPS = 11
 

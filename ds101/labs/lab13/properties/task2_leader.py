@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
+from ds101.event_pairs import FAULT_EVENTS
 from ds101.labs.lab12.analysis.own_messages import own_types
 from ds101.labs.lab13.analysis.progress import check_replication, delayed_arrivals, responsive
 from ds101.labs.lab13.analysis.protocol_monitor import FROM_LEADER, Leadership, Monitor, Rule
@@ -15,7 +16,7 @@ from ds101.labs.lab13.scenarios.systems import REPLICATION_INTERVALS
 from ds101.labs.lab13.stages import LEADER, LEADER_TAKEOVER, REELECTED_LEADER
 from ds101.labs.specification import property_of
 from ds101.trials import Run
-from ds101.trials.fault_timeline import LINK_EVENTS, NODE_EVENTS, Span
+from ds101.trials.fault_timeline import Span
 from ds101.units import Seconds
 from ds101.verdict import Verdict
 
@@ -143,7 +144,7 @@ def _quiet_periods(run: Run) -> Iterator[CheckResult]:
     times = [0.0, run.ended_at, *delayed_arrivals(run)]
     for event in run.trace:
         is_foreign = event.kind == "deliver" and event.src != STUDENT and event.dst in run.classes
-        if (is_foreign and event.type not in routine) or event.kind in (*NODE_EVENTS, *LINK_EVENTS):
+        if (is_foreign and event.type not in routine) or event.kind in FAULT_EVENTS:
             times.append(event.at)
     for begin, end in pairwise(sorted(times)):
         is_long = end - begin >= REPLICATION_INTERVALS * timing.heartbeat
