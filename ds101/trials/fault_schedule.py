@@ -1,44 +1,28 @@
-"""Fault schedules for a cluster or simulation, and functions that generate them from a seed.
+"""`FaultSchedule`, which injects faults into a cluster or simulation at given times.
 
-`draw_faults` takes a list of fault kinds, and generates one fault for each entry:
-
->>> schedule = draw_faults(Random(4), ("n1", "n2", "n3"), 2.0, [kill, cut])
+>>> schedule = FaultSchedule(tuple(begin_and_end(0.5, 1.25, "crash", "n1")), seconds=2.0)
 >>> for step in schedule.steps:
 ...     print(step)
-0.49 s  crash n1
-0.77 s  partition ['n1'] | ['n2', 'n3']
-0.93 s  heal
-1.09 s  restart n1
+0.50 s  crash n1
+1.25 s  restart n1
 
-A lab can define its own kind, as a function that yields the events of one or more faults. Every fault ends within its
-schedule, so liveness can be checked afterward.
+The fault types in `ds101.trials.fault_types` generate the events of random schedules.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
-from itertools import combinations
-from random import Random
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.trials.arguments import (
-    check_count,
-    check_function,
-    check_list,
-    check_number,
-    check_random,
-    invalid,
-    tolerable,
-)
-from ds101.trials.fault_actions import CRASH_POINTS, EndFault, action_of, injection
-from ds101.trials.fault_event import FaultEvent as FaultEvent  # Re-exported for code that defines its own fault kinds.
+from ds101.trials.fault_actions import EndFault, action_of, injection
+from ds101.trials.fault_event import FaultEvent
 from ds101.units import Seconds
 from ds101.world import World
 
-OUTAGE = 0.05  # Seconds that each node is down during a rolling restart.
-KINDS_REMEDY = "Use a flat list of fault kinds from ds101.trials.fault_schedule, such as [kill, cut]."
+# `ds101.former_names` extends this list, so that `import *` still provides the generators that used to be here.
+__all__ = ["FaultEvent", "FaultSchedule", "begin_and_end"]
 
 
 @dataclass(frozen=True)
@@ -64,208 +48,6 @@ class FaultSchedule:
         return sorted({step.fault for step in self.steps})
 
 
-# Fault kinds. Each takes a random generator, the node names and the length of the schedule, and yields events.
-
-
-FaultKind = Callable[[Random, Sequence[str], Seconds], Iterator[FaultEvent]]
-
-
-def fixed_fault(verb: str, *arguments: Any, begin: Seconds = 0.0, end: Seconds) -> FaultKind:
-    """Return a fault kind that always produces the same fault from `begin` to `end`. See `ACTIONS` for `verb`."""
-    return lambda random, nodes, seconds: begin_and_end(begin, end, verb, *arguments)
-
-
-def cut(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Partition the nodes into two sides that cannot reach each other."""
-    return begin_and_end(*random_interval(random, seconds), "partition", *_sides(random, nodes))
-
-
-def one_way_cut(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Partition the nodes so that one side cannot send to the other, but still receives from it."""
-    return begin_and_end(*random_interval(random, seconds), "one-way partition", *_sides(random, nodes))
-
-
-def cut_either_way(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Partition the nodes, in only one direction with probability 1/4."""
-    begin, end = random_interval(random, seconds)
-    if len(nodes) > 1:
-        sides = _sides(random, nodes)
-        yield from begin_and_end(begin, end, "partition" if random.random() < 0.75 else "one-way partition", *sides)
-
-
-def flapping(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Partition and heal the network repeatedly, with new sides each time."""
-    at, end = random_interval(random, seconds)
-    while at < end:
-        verb, sides = random.choice(["partition", "one-way partition"]), _sides(random, nodes)
-        duration = random.uniform(0.02, 0.15)
-        yield from begin_and_end(at, min(at + duration, end), verb, *sides)
-        at += duration + random.uniform(0.01, 0.1)
-
-
-def kill(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Crash one node, and restart it later."""
-    node = random.choice(nodes)
-    return begin_and_end(*random_interval(random, seconds), "crash", node)
-
-
-def stop(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Pause one node, and resume it later."""
-    node = random.choice(nodes)
-    return begin_and_end(*random_interval(random, seconds), "pause", node)
-
-
-def kill_at(*types: str) -> FaultKind:
-    """Return a fault kind that crashes a node before, during or after an event of these types, and restarts it."""
-    with tolerable():
-        if not types or not all(isinstance(name, str) for name in types):
-            raise invalid("types", types, 'Pass the names of message or timer types, as in kill_at("Vote").')
-
-    def crash_at_event(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-        verb, effects = random.choice(list(CRASH_POINTS)), (random.randint(1, 4),)
-        point = (random.choice(types), *(effects if verb == "crash during" else ()))
-        node = random.choice(nodes)
-        return begin_and_end(*random_interval(random, seconds), verb, node, *point)
-
-    return crash_at_event
-
-
-def rolling_restart(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Crash and restart each node in turn."""
-    at = random.uniform(0.2, 0.5) * seconds
-    for number, node in enumerate(random.sample(nodes, len(nodes)), start=1):
-        yield from begin_and_end(at, at + OUTAGE, "crash", node, number=number)
-        at += OUTAGE + random.uniform(0.0, 0.05)
-
-
-def bad_links(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Make some of the links between nodes lose, duplicate, delay and reorder messages."""
-    begin, end = random_interval(random, seconds)
-    pairs = list(combinations(nodes, 2))
-    for number, pair in enumerate(random.sample(pairs, len(pairs) * 2 // 3 or len(pairs)), start=1):
-        effects = (
-            ("jitter", round(random.uniform(0, 0.01), 4)),
-            ("loss", random.choice([0.0, 0.0, 0.3])),
-            ("duplicate", random.choice([0.0, 0.5])),
-            ("reorder", random.choice([0.0, 0.3])),
-        )
-        yield from begin_and_end(begin, end, "one link", *pair, *effects, number=number)
-
-
-def noise(random: Random, nodes: Sequence[str], seconds: Seconds) -> Iterator[FaultEvent]:
-    """Make every link, including those to clients, occasionally lose, duplicate, delay and reorder messages."""
-    begin, end = random_interval(random, seconds)
-    effects = (
-        ("jitter", round(random.uniform(0, 0.02), 4)),
-        ("loss", round(random.uniform(0, 0.3), 2)),
-        ("duplicate", round(random.uniform(0, 0.2), 2)),
-        ("reorder", round(random.uniform(0, 0.2), 2)),
-    )
-    return begin_and_end(begin, end, "link", *effects)
-
-
-KINDS: tuple[FaultKind, ...] = (cut, one_way_cut, flapping, kill, rolling_restart, bad_links)
-
-
-# Generating schedules
-
-
-def draw_faults(
-    random: Random, nodes: Sequence[str], seconds: Seconds, kinds: Iterable[FaultKind], down: int | None = None
-) -> FaultSchedule:
-    """Generate a schedule from a list of fault kinds, and give each fault a unique number.
-
-    Args:
-        random: The source of randomness.
-        nodes: The names of the nodes.
-        seconds: The length of the schedule.
-        kinds: The fault kinds to generate. List a kind several times to get several such faults.
-        down: The maximum number of nodes that may be crashed or paused at once, or None for no limit. A fault that
-            would exceed it is left out.
-
-    Returns:
-        The schedule, with its events in time order.
-    """
-    with tolerable():
-        check_random(random)
-        _check_nodes(nodes)
-        check_number("seconds", seconds)
-        if down is not None:
-            check_count("down", down)
-        if not isinstance(kinds, Iterable):
-            raise invalid("kinds", kinds, KINDS_REMEDY)
-    steps: list[FaultEvent] = []
-    last = 0
-    for index, kind in enumerate(kinds):
-        with tolerable():
-            check_function(f"kinds[{index}]", kind, KINDS_REMEDY, parameters=3)
-        drawn = list(kind(random, nodes, seconds))
-        for number in sorted({step.fault for step in drawn}):
-            last += 1
-            fault = [replace(event, fault=last) for event in drawn if event.fault == number]
-            if _within_down_limit([*steps, *fault], len(nodes) if down is None else down):
-                steps += fault
-    return FaultSchedule(tuple(sorted(steps, key=lambda step: (step.at, step.fault))), seconds)
-
-
-def _check_nodes(nodes: Sequence[str]) -> None:
-    remedy = 'Use a list of node names, such as ["n1", "n2"].'
-    check_list("nodes", nodes, str, remedy)
-    if not nodes:
-        raise invalid("nodes", nodes, remedy)
-
-
-@dataclass(frozen=True)
-class FaultBudget:
-    """The number of faults of each kind in a schedule. At most `down` nodes are crashed or paused at once."""
-
-    crashes: int = 2
-    pauses: int = 1
-    partitions: int = 2
-    links: int = 1
-    down: int = 1
-
-
-def draw_fault_schedule(
-    nodes: Sequence[str], seed: int, seconds: Seconds, budget: FaultBudget | None = None
-) -> FaultSchedule:
-    """Generate a schedule of crashes, pauses, partitions and lossy links from a seed.
-
-    Args:
-        nodes: The names of the nodes.
-        seed: The seed, which determines the schedule.
-        seconds: The length of the schedule.
-        budget: The maximum number of faults of each kind. The default is `FaultBudget()`.
-
-    Returns:
-        The schedule.
-    """
-    # Changing this string would change the schedule that every existing seed produces.
-    random, budget = Random(f"bad day {seed}"), budget or FaultBudget()
-    with tolerable():
-        if not isinstance(budget, FaultBudget):
-            raise invalid("budget", budget, "Use a FaultBudget, such as FaultBudget(crashes=4).")
-        for name in ("crashes", "pauses", "partitions", "links"):
-            check_count(name, getattr(budget, name))
-    cuts, noises = [cut_either_way] * budget.partitions, [noise] * budget.links
-    kinds = [*[kill] * budget.crashes, *[stop] * budget.pauses, *cuts, *noises]
-    return draw_faults(random, nodes, seconds, kinds, budget.down)
-
-
-def random_interval(random: Random, seconds: Seconds) -> tuple[Seconds, Seconds]:
-    """Return random start and end times for a fault, within a schedule of this length."""
-    begin = random.uniform(0, 0.8 * seconds)
-    return begin, min(begin + random.uniform(0.05, 0.4) * seconds, seconds)
-
-
-def _sides(random: Random, nodes: Sequence[str]) -> tuple[list[str], list[str]]:
-    if len(nodes) < 2:
-        raise invalid("nodes", nodes, "A partition needs at least two nodes, so add one or leave out this fault kind.")
-    shuffled = sorted(nodes, key=lambda _: random.random())
-    size = random.randrange(1, len(nodes))
-    return sorted(shuffled[:size]), sorted(shuffled[size:])
-
-
 def begin_and_end(begin: Seconds, end: Seconds, verb: str, *arguments: Any, number: int = 1) -> Iterator[FaultEvent]:
     """Yield the event that begins a fault and the event that ends it."""
     action = action_of(verb)
@@ -273,16 +55,3 @@ def begin_and_end(begin: Seconds, end: Seconds, verb: str, *arguments: Any, numb
         raise Mistake(f"No action ends {verb!r}, so it needs only one FaultEvent.")
     yield FaultEvent(begin, verb, arguments, number)
     yield FaultEvent(end, action.ended_by, arguments[:1] if action.stops_node else (), number)
-
-
-def _within_down_limit(steps: Sequence[FaultEvent], max_down: int) -> bool:
-    """Return whether at most `max_down` nodes are ever down at once, and no two faults overlap on one node."""
-    down: dict[str, int] = {}
-    for step in sorted(steps, key=lambda step: (step.at, step.fault)):
-        if action_of(step.verb).stops_node:
-            if step.arguments[0] in down or len(down) == max_down:
-                return False
-            down[step.arguments[0]] = step.fault
-        elif step.verb in ("restart", "resume"):
-            down.pop(step.arguments[0], None)
-    return True

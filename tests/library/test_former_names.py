@@ -62,6 +62,13 @@ def test_a_star_import_still_provides_the_old_names():
     assert names["Answer"] is names["CheckResult"]
 
 
+@pytest.mark.parametrize("module", ["ds101.trials.fault_schedule", "ds101.bad_days"])
+def test_a_star_import_still_provides_the_generators_of_fault_schedules(module):
+    names = {}
+    exec(f"from {module} import *", names)
+    assert {"FaultSchedule", "FaultBudget", "KINDS", "draw_faults", "kill"} <= set(names)
+
+
 def test_a_moved_package_keeps_its_submodules_and_loads_each_only_once(shed):
     import shed.things.saw
     from shed.things import saw

@@ -14,7 +14,7 @@ from ds101 import Simulation
 from ds101.explorer import explore
 from ds101.labs.checking.api import accepting_any_design
 from ds101.labs.stages.student_nodes import with_settings
-from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
+from ds101.trials.former_generators import FaultBudget, draw_fault_schedule
 
 FEATURES_PER_PROGRAM = 10
 PROGRAMS_FOR_ALL_FEATURES = -(-len(FEATURES) // FEATURES_PER_PROGRAM)

@@ -7,7 +7,7 @@ from election import Election, leaders
 
 from ds101 import Message, Mistake, Node, NodeError, Simulation, Timer, on
 from ds101.simulation.determinism import first_difference
-from ds101.trials.fault_schedule import FaultBudget, draw_fault_schedule
+from ds101.trials.former_generators import FaultBudget, draw_fault_schedule
 
 
 class Tick(Timer):

@@ -19,8 +19,9 @@ from ds101.trials import (
     shrink_trial,
     truncate_at_violation,
 )
-from ds101.trials.fault_schedule import FaultBudget, FaultEvent, FaultSchedule, draw_fault_schedule, draw_faults, kill
+from ds101.trials.fault_schedule import FaultEvent, FaultSchedule
 from ds101.trials.fault_types import CRASH, CRASHES, LOSS, PARTITION, message_loss
+from ds101.trials.former_generators import FaultBudget, draw_fault_schedule, draw_faults, kill
 
 
 class Ask(Message):
