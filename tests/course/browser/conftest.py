@@ -1,0 +1,65 @@
+"""Fixtures that run `make start` in a copy of the repository."""
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from paths import ROOT
+from survivors import LONG_TIMEOUT, eventually
+
+FILES = ["Makefile", "start.py", "pyproject.toml", "nbgrader_config.py"]
+FOLDERS = ["course", "labs"]
+ADDRESS = re.compile(r"http://127\.0\.0\.1:\d+/lab\S*token=\w+(?=\s)")
+
+
+@pytest.fixture
+def clone(tmp_path: Path) -> Path:
+    """Create a copy of the repository that shares this environment, to keep saved files out of the real one."""
+    clone = tmp_path / "ds101"
+    clone.mkdir()
+    for name in FILES:
+        shutil.copy(ROOT / name, clone)
+    for name in FOLDERS:
+        shutil.copytree(ROOT / name, clone / name)
+    (clone / ".venv").symlink_to(sys.prefix)
+    return clone
+
+
+@pytest.fixture
+def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
+    """Run `make start`, and yield its process group and the URL that JupyterLab prints."""
+    environment = os.environ | {
+        "BROWSER": "true",  # The test opens its own browser.
+        "IPYTHONDIR": str(tmp_path / "ipython"),
+        "JUPYTER_CONFIG_DIR": str(tmp_path / "config"),
+        "JUPYTER_RUNTIME_DIR": str(tmp_path / "runtime"),
+    }
+    log = tmp_path / "jupyterlab.log"
+    with log.open("w") as output:
+        lab = subprocess.Popen(
+            ["make", "start"], cwd=clone, env=environment, stdout=output, stderr=output, process_group=0
+        )
+    try:
+        eventually(lambda: ADDRESS.search(log.read_text()) or lab.poll() is not None, LONG_TIMEOUT)
+        match = ADDRESS.search(log.read_text())
+        assert match, log.read_text()
+        yield lab.pid, match[0]
+    finally:
+        with suppress(ProcessLookupError, subprocess.TimeoutExpired):  # JupyterLab occasionally hangs during shutdown.
+            os.killpg(lab.pid, signal.SIGTERM)
+            lab.wait(timeout=20)
+        with suppress(ProcessLookupError):
+            os.killpg(lab.pid, signal.SIGKILL)
+        lab.wait()
+
+
+@pytest.fixture
+def address(server: tuple[int, str]) -> str:
+    return server[1]

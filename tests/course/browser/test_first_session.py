@@ -1,0 +1,69 @@
+"""End-to-end tests of a student's first session: `make start`, a browser, chapter 00 and the first lab."""
+
+import re
+
+import nbformat
+import pytest
+from jupyterlab_session import all_have_run, choose, saved
+from nbformat.v4 import new_code_cell, new_notebook
+from paths import ROOT
+from playwright.sync_api import Page, expect
+from survivors import LONG_TIMEOUT, wait_until
+
+from ds101.widgets import quiz
+
+pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
+
+
+def test_chapter_00_opens_and_runs_from_top_to_bottom(address, page, clone):
+    notebook = clone / "my-chapters/00-start-here.ipynb"
+    page.goto(address)
+    page.get_by_role("heading", name="Start here").wait_for()
+    original_cells = nbformat.read(notebook, as_version=4).cells
+    assert not any(cell.get("outputs") for cell in original_cells), "saved outputs would reveal the answers"
+    page.get_by_text("| Idle").wait_for()  # JupyterLab skips cells until it has a kernel.
+
+    choose(page, "Run", "runmenu:run-all")
+    cells = saved(page, notebook, all_have_run)
+    shown = [output.get("data", {}) for cell in cells for output in cell.outputs]
+    assert any("<svg" in data.get("text/html", "") for data in shown), "the trace should be displayed as a diagram"
+    answer_the_quiz_by_keyboard(page)
+
+
+def test_the_rule_the_hint_and_the_code_of_the_first_lead_fit_on_one_screen(address, page, clone):
+    lab = nbformat.read(clone / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4)
+    (door,) = [cell.source for cell in lab.cells if "class Door" in cell.source]
+    cells = [new_code_cell(f"from ds101 import Node, on\n{door}"), new_code_cell('check("lab00", Door)')]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), clone / "course/door.ipynb")
+    page.set_viewport_size({"width": 1440, "height": 900})
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/door.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    choose(page, "Run", "runmenu:run-all")
+
+    page.locator(".jp-OutputArea-executeResult").wait_for()
+    executed_lines = page.locator(".ds101-player mark")
+    executed_lines.first.wait_for()
+    page.locator(".jp-CodeCell").nth(1).evaluate("cell => cell.scrollIntoView({block: 'start'})")
+    rule = page.get_by_text("The door admits no more visitors")
+    for part in rule, page.locator(".ds101-hint"), *executed_lines.all():
+        expect(part).to_be_in_viewport(ratio=0.99)
+    expect(page.locator(".ds101-report table")).to_be_hidden()
+
+
+def answer_the_quiz_by_keyboard(page: Page) -> None:
+    """Answer all questions correctly with the keyboard. JupyterLab's shortcuts must not move to the next cell."""
+    questions = quiz(ROOT / "course/quizzes/00.toml").questions
+
+    def answer_all() -> bool:
+        for number, question in enumerate(questions):
+            page.locator("[data-right]").nth(number).get_by_role("radio").first.focus()
+            page.keyboard.press("Space")
+            for _ in range(question.choices.index(question.right)):
+                page.keyboard.press("ArrowDown")
+        page.get_by_role("button", name="Check my answers").focus()
+        page.keyboard.press("Enter")
+        return page.get_by_text(f"{len(questions)} of {len(questions)} correct.").is_visible()
+
+    # On a busy machine, JupyterLab may still move the focus after Run All and Save, and a question then gets no keys.
+    wait_until(answer_all, LONG_TIMEOUT)

@@ -1,0 +1,96 @@
+"""End-to-end tests of predictions, quizzes and other widgets in JupyterLab."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+
+import nbformat
+import pytest
+from jupyterlab_session import all_have_run, choose, saved
+from nbformat.v4 import new_code_cell, new_notebook
+from playwright.sync_api import expect
+from survivors import LONG_TIMEOUT, wait_until
+
+pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
+
+
+# anywidget imports each widget's script from a blob, and gives up on the widget if that takes more than 2 seconds.
+SLOW_WIDGETS = """
+const pause = "await new Promise((resume) => setTimeout(resume, 2500)); globalThis.delayed = true;";
+globalThis.Blob = new Proxy(Blob, {
+  construct: (target, [parts, options], derived) =>
+    Reflect.construct(target, [String(parts).includes("ds101-link") ? [pause, ...parts] : parts, options], derived),
+});
+"""
+
+
+def test_views_and_widgets_work_when_anywidget_is_slow_to_initialize(address, page, clone):
+    imports = "from ds101 import Simulation\nfrom ds101.examples import Bully\nfrom ds101.widgets import cut"
+    board = "board = cut({'bully': Simulation(Bully, n=2)}, {'ask': lambda world: 6 * 7})"
+    view = "world = Simulation(Bully, n=3, seed=7)\nworld.wait(0.05)\nworld.live()"
+    # The kernel sends the table's new row while the page is still loading the widget.
+    cells = [new_code_cell(f"{imports}\n{board}\ndisplay(board)\nboard.ask('ask')\n{view}")]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), clone / "course/live.ipynb")
+    page.add_init_script(SLOW_WIDGETS)
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/live.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    choose(page, "Run", "runmenu:run-all")
+    page.wait_for_function("globalThis.delayed")
+
+    player = page.locator(".ds101-player")
+    player.locator(".node[title^='n1, running']").click()
+    page.get_by_role("menuitem", name="Crash").click()
+    player.locator(".node[title^='n1, crashed']").wait_for()
+    expect(player.locator(".notice")).to_be_empty()
+    page.locator(".ds101-widget").get_by_role("cell", name="42").wait_for()
+
+
+def test_shift_enter_runs_the_next_cell_after_an_answer_is_clicked(address, page, clone):
+    cells = [
+        new_code_cell("from ds101.widgets import predict\npredict('Which?', 'left', 'right')"),
+        new_code_cell("6 * 7"),
+    ]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), clone / "course/ask.ipynb")
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/ask.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    page.locator(".jp-Notebook .jp-Cell").first.click()
+    page.keyboard.press("Shift+Enter")
+    page.get_by_label("right").check()
+    page.keyboard.press("Shift+Enter")
+    page.locator(".jp-OutputArea-output").get_by_text("42").wait_for()
+    assert page.get_by_text("[1]:").count(), "the question's cell should not have been rerun"
+
+
+def test_answers_survive_a_reload_and_a_new_kernel(server, page, clone):
+    process_group, address = server
+    notebook = clone / "course/ask.ipynb"
+    cells = [
+        new_code_cell("from ds101.widgets import predict\nside = predict('Which?', 'left', 'right')\nside"),
+        new_code_cell("from ds101.widgets import quiz\nquiz('quizzes/00.toml')"),
+        new_code_cell("side.compare('left')"),
+    ]
+    kernel = {"name": "python3", "display_name": "Python 3"}
+    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), notebook)
+    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/ask.ipynb", address))
+    page.get_by_text("| Idle").wait_for()
+    choose(page, "Run", "runmenu:run-all")
+    page.get_by_text("You made no prediction").wait_for()
+    answers = [page.get_by_label("right", exact=True), page.locator("[data-right]").first.get_by_role("radio").last]
+    for answer in answers:
+        answer.check()
+    file = clone / "course/.ds101-answers.json"
+    wait_until(lambda: file.exists() and len(json.loads(file.read_text())) == 2, LONG_TIMEOUT)
+    saved(page, notebook, all_have_run)
+
+    page.reload()
+    for answer in answers:
+        expect(answer).to_be_checked()
+    # The saved answers must also survive a crash. Besides, the server sometimes hangs on SIGTERM right after a reload.
+    os.killpg(process_group, signal.SIGKILL)
+    code = "from ds101.widgets import predict; print(predict('Which?', 'left', 'right').choice)"
+    assert subprocess.check_output([sys.executable, "-c", code], cwd=notebook.parent, text=True) == "right\n"
