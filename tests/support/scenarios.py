@@ -297,6 +297,17 @@ def messages_to_a_crashed_node_are_dropped(world: World) -> Any:
     return world.call("n2", ReadNotes())
 
 
+def a_message_in_flight_does_not_survive_a_restart_of_its_receiver(world: World) -> Any:
+    with world.hold_back("n1", "n2"):
+        world.call("n1", Tell("n2", 3))
+        world.crash("n2")
+        world.restart("n2")
+    # The link keeps its order, so the old notes would arrive before this one.
+    world.call("n1", Tell("n2", 1))
+    world.wait_until(lambda: len(world.state("n2")["numbers"]) >= 1)
+    return world.call("n2", ReadNotes())
+
+
 def another_node_answers_the_client(world: World) -> Any:
     return world.call("n1", Ask("who?")), world.client("ada").call("n1", Ask("me too"))
 
@@ -387,6 +398,7 @@ SCENARIOS: dict[Callable[[World], Any], type[Node]] = {
     a_duplicating_link_delivers_twice: Notebook,
     a_lossy_link_drops_messages_and_the_trace_records_it: Notebook,
     messages_to_a_crashed_node_are_dropped: Notebook,
+    a_message_in_flight_does_not_survive_a_restart_of_its_receiver: Notebook,
     another_node_answers_the_client: Relay,
     timers_are_identified_by_their_value: Clockmaker,
     a_crash_cancels_all_timers: Clockmaker,

@@ -4,7 +4,13 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from scenarios import SCENARIOS, a_lost_reply_makes_a_retry_a_second_transfer
+from scenarios import (
+    SCENARIOS,
+    Notebook,
+    Notes,
+    a_lost_reply_makes_a_retry_a_second_transfer,
+    a_message_in_flight_does_not_survive_a_restart_of_its_receiver,
+)
 
 from ds101 import Cluster, Message, Node, Simulation, on
 from ds101.world import World
@@ -23,6 +29,12 @@ def test_a_scenario_gives_the_same_result_in_both_runtimes(
     for seed in range(count(5, 100)):
         with Simulation(SCENARIOS[scenario], n=3, seed=seed) as world:
             assert scenario(world) == expected, f"seed {seed}"
+
+
+def test_a_simulated_message_in_flight_does_not_survive_a_restart_of_its_receiver() -> None:
+    """The comparison above would also pass if both runtimes delivered the old messages."""
+    with Simulation(Notebook, n=3) as world:
+        assert a_message_in_flight_does_not_survive_a_restart_of_its_receiver(world) == Notes([0])
 
 
 class Ask(Message):
