@@ -1,4 +1,7 @@
-"""The process of a node in a cluster that was created with `watch`. Other nodes do not pay for it."""
+"""The process of a node in a cluster that was created with `watch`.
+
+This is not part of node_process.py, so that other nodes start without importing the code that compares attributes.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +24,8 @@ class WatchedNodeProcess(NodeProcess):
 
     def run_handler(self, event: str, handler: Callable[..., None], *arguments: Any) -> bool:
         survived = super().run_handler(event, handler, *arguments)
-        if survived and (changed := self._watcher.changes(attributes_of(self.node), self.config.watched)):
-            self.recorder.record("change", self.cause, body=changed, detail=format_changes(changed))
+        if survived:
+            changed = self._watcher.changes(attributes_of(self.node), self.config.watched)
+            if changed:
+                self.recorder.record("change", self.cause, body=changed, detail=format_changes(changed))
         return survived
