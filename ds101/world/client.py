@@ -32,7 +32,8 @@ class Client:
     """
 
     def __init__(self, engine: Engine, name: str, check: Callable[[], None] | None = None) -> None:
-        self._engine, self.name = engine, name
+        self._engine = engine
+        self.name = name
         self._check_before_running = check or engine.check
 
     def call(self, node: str, request: Message, timeout: Seconds = CALL_TIMEOUT, retries: int = 0) -> Any:
@@ -55,7 +56,7 @@ class Client:
         """
         self._check_before_running()
         self._validate(node, request)
-        _check_waiting(timeout, retries)
+        _check_waiting(timeout, retries)  # `result` checks this too, but by then the request has been sent.
         pending = PendingCall(self._engine, self.name, node, request)
         try:
             pending.invoke()
@@ -113,9 +114,9 @@ class PendingCall:
         self._engine = engine
         self.operation = Operation(client, node, request, engine.now())
         self._number = 0  # The operation's position in the history, counted from 1.
-        self._address = ""
+        self._address = ""  # The address of the latest attempt, to which the node replies.
         self._invoked = ""  # The ID of the "invoke" event.
-        self.retried = False
+        self.retried = False  # Whether there was an earlier attempt, which may have taken effect.
         self.reply: Future[Message] = Future()
 
     def invoke(self) -> None:
@@ -156,7 +157,10 @@ class PendingCall:
         else:
             if self.retried and isinstance(error, Unreachable):  # The earlier attempt timed out, so it may have run.
                 error = Timeout(f"{error} An earlier attempt may have arrived and taken effect.")
-            self._end("fail" if isinstance(error, Unreachable) else "info", None, _trace_detail(error))
+            outcome = "info"  # The request may or may not have taken effect.
+            if isinstance(error, Unreachable):
+                outcome = "fail"  # It certainly had no effect.
+            self._end(outcome, None, _trace_detail(error))
             self.reply.set_exception(error)
 
     def retry(self) -> None:
@@ -172,12 +176,15 @@ class PendingCall:
         self._end("info", None, "no reply")
 
     def _end(self, outcome: Any, reply: Any, detail: str) -> None:
+        """Record the call's outcome in the history and the trace. Only the first outcome counts."""
         operation = self.operation
-        if operation.outcome == "open":
-            operation.outcome, operation.reply = outcome, reply
-            operation.ended = self._engine.now()
-            if self._invoked:
-                self._engine.note_operation(outcome, operation, self._number, self._invoked, detail)
+        if operation.outcome != "open":
+            return
+        operation.outcome = outcome
+        operation.reply = reply
+        operation.ended = self._engine.now()
+        if self._invoked:
+            self._engine.note_operation(outcome, operation, self._number, self._invoked, detail)
 
     @property
     def done(self) -> bool:
@@ -201,11 +208,12 @@ class PendingCall:
         """
         _check_waiting(timeout, retries)
         try:
-            for retries_left in range(retries, -1, -1):
+            for attempt in range(retries + 1):
+                if attempt > 0:
+                    self.retry()
+                # This is where the caller waits, and therefore where a simulation runs its nodes.
                 if self._engine.settled(self, timeout):
                     return self.reply.result()
-                if retries_left:
-                    self.retry()
         except KeyboardInterrupt:
             self.give_up()
             raise
@@ -242,7 +250,9 @@ class PendingCall:
 
     def discard(self) -> None:
         """Make `result` raise an error, because the simulation was rewound to before this call."""
-        self._address = self._invoked = ""  # Another call may reuse them.
+        # Another call may reuse the address and the event's ID.
+        self._address = ""
+        self._invoked = ""
         self.reply = Future()
         self.reply.set_exception(Mistake("The simulation was rewound to a time before this call. Make the call again."))
 
@@ -263,4 +273,6 @@ def _trace_detail(error: Exception | None) -> str:
         return "unreachable"
     if isinstance(error, Timeout):
         return "no reply, and then unreachable"
-    return "the node died" if isinstance(error, NodeError) else "unreadable reply"
+    if isinstance(error, NodeError):
+        return "the node died"
+    return "unreadable reply"

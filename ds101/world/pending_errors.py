@@ -24,7 +24,8 @@ class PendingErrors:
         """Remove all pending errors and return them as one exception, or return None if there are none."""
         if not self._errors:
             return None
-        errors, self._errors = self._errors, []
+        errors = self._errors
+        self._errors = []
         first, node = errors[0]
         others = sorted({name for _, name in errors[1:] if name not in ("", node)})
         more = f" ({', '.join(others)} also failed.)" if others else ""
