@@ -83,7 +83,6 @@ class Machine:
         self.node = None
         self.timers.clear()
         self.outbox.clear()
-        self.effects_until_crash = None
 
     def restart(self) -> None:
         self.incarnation += 1

@@ -222,6 +222,21 @@ def test_a_crash_in_a_handler_keeps_a_prefix_of_the_writes_and_then_of_the_sends
     assert informed(final) == receivers
 
 
+def test_a_planned_crash_survives_an_earlier_crash_and_happens_only_once():
+    def script(world: Runtime) -> None:
+        world.crash("n1", during=Publish)
+        world.crash("n1")
+        world.restart("n1")
+        world.send("n1", Publish())
+        world.wait(1)
+        assert world.condition("n1") == "crashed"
+        world.restart("n1")
+        world.send("n1", Publish())
+        world.wait(1)
+
+    assert informed(run_in_both(Publisher, script)) == ["n2", "n3"]
+
+
 def test_a_restart_keeps_writes_and_deletions_but_loses_the_attributes():
     def script(world: Runtime) -> None:
         world.send("n1", Publish())
