@@ -12,7 +12,7 @@ from typing import Any
 from autograder.inside.protocol import Call, Raised, Returned, Run
 from autograder.inside.solution import Solution
 from ds101.canonical.binary import from_bytes, snapshot, to_bytes
-from ds101.explorer.probes.hash_perturbation import perturbed_hashes
+from ds101.explorer.hash_perturbation import perturbed_hashes
 
 NO_STATE = b""
 

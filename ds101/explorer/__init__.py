@@ -23,6 +23,8 @@ Exploration(broken: the invariant "one leader" does not hold, after 4 steps; 6 s
 >>> _.violation.schedule
 'n1!ElectionTimeout n2!ElectionTimeout'
 
+To learn how it works, read space.py, transitions.py, components.py and search.py, in that order.
+
 - api.py                        the entry points, `explore` and `replay`
 - driver.py                     the phases of a search, and its verdict
 - search_config.py              the nodes, clients and network that a search shares with its replays
@@ -33,15 +35,17 @@ Exploration(broken: the invariant "one leader" does not hold, after 4 steps; 6 s
 - predicates.py                 memoized invariants, goals and prunes
 - search.py, random_walk.py     breadth-first search, and random walks that bound its depth
 - liveness.py                   the search for fair runs that violate a liveness property
-- limits.py, progress.py        resource limits, and the progress line of a long search
+- limits.py                     resource limits, and the progress line of a long search
 - space.py                      the state space, with each state packed into an int
 - duplicating_network_space.py  the state space for the "set" network
 - deliver_once_space.py         the state space for the "multiset" and "fifo" networks
 - components.py, steps.py       the moves of a single node or client
 - fault_state.py, budgets.py    the active partition and the remaining fault budgets
 - message_table.py, networks.py message ids, and the queues of messages in flight
-- clients.py                    clients as state machines
-- transitions.py                memoized handler runs, one per local state and event
+- clients.py, invocations.py    clients as state machines, and the moves that send their requests
+- transitions.py                the outcomes of each event in each local state, including crashes within a handler
+- handler_runner.py             running one handler on a node that is rebuilt from a local state
+- hash_perturbation.py          a `hash()` whose results differ, as they would in another process
 - recording_context.py          the context that records the effects of a handler
 - timer_order.py                the order in which a node's timers can fire
 - scripted_random.py            random draws as branches of the search

@@ -1,7 +1,20 @@
 """The moves that a single node or client can make in each of its local states.
 
-A global state is a row of small ids packed into one int, with a 32-bit field for each id and the message bits above
-them. A move adds a delta and sets some bits, so applying it costs little more than an addition.
+A *component* is a node or a client, and owns one field of the packed state (space.py). A node's transition table says
+what an event does in terms of ids: "local state 1 becomes local state 2, and message 5 is sent." This module translates
+such an outcome into a *move*, which says the same in terms of the packed int:
+
+    delta = (2 - 1) << shift        # `shift` is the offset of the component's field.
+    mask = the bit of message 5
+    successor = (state + delta) | mask
+
+A move mentions no other component's field, so it is built once and applies to every state in which the component has
+that local state and the event is possible. Unpacking the state, replacing an id and packing it again would give the
+same successor, but would touch every field on every step.
+
+A move can also have a *cost*, which names the budgets that it uses up. A crash, whether between two handlers or within
+one, costs one of the allowed crashes and *clears* the messages in flight to the node. The search skips a move in any
+state whose remaining budgets cannot pay for it.
 """
 
 from __future__ import annotations
@@ -17,30 +30,31 @@ from ds101.explorer.fault_state import Environments
 from ds101.explorer.message_table import MessageTable
 from ds101.explorer.steps import Move, Step, StepKind
 from ds101.explorer.timer_order import due
-from ds101.explorer.transitions import START, Event, LocalTransition, TransitionTable
+from ds101.explorer.transitions import START, Event, TransitionTable
 
 WIDTH = 32  # Bits per field.
 
-
-# Moves grouped for speed: deltas of free moves that send nothing, (delta, mask) of free moves that send, the union of
-# those masks, and the remaining moves.
+# Moves, grouped so that the default network can apply most of them without looking at a `Move`. The groups are:
+#   1. the deltas of the free moves that send nothing,
+#   2. the delta and the mask of each free move that sends something,
+#   3. the union of those masks, and
+#   4. the moves that cost something, fail or clear the inbox.
+# The hot loop unpacks one of these per component and state, which is faster for a plain tuple than for a named one.
 Flat = tuple[list[int], list[tuple[int, int]], int, list[Move]]
 
 
 class EnabledMoves:
-    """The moves of one local state, both spontaneous and in response to each message.
-
-    `relevant` is the mask of all messages except those known to have no effect in this state. `flat` caches the moves
-    for each subset of the relevant messages that has occurred.
-    """
+    """The cached moves of one component in one local state."""
 
     __slots__ = ("by_envelope", "flat", "relevant", "spontaneous")
 
     def __init__(self, spontaneous: list[Move], envelopes: int) -> None:
-        self.spontaneous = spontaneous
-        self.by_envelope: dict[int, list[Move]] = {}
-        self.flat: dict[int, Flat] = {}
+        self.spontaneous = spontaneous  # The moves that need no message.
+        self.by_envelope: dict[int, list[Move]] = {}  # The moves that each message triggers.
+        # The bits of the messages to this component, except for those known to have no effect in this local state.
+        # On the default network, old messages pile up. Leaving them out lets many states share one entry of `flat`.
         self.relevant = envelopes
+        self.flat: dict[int, Flat] = {}  # All enabled moves, by `state & relevant`.
 
 
 class ComponentHost(Protocol):
@@ -59,9 +73,10 @@ class Component:
     """The base class of nodes and clients: a position in the row, and a cache of enabled moves by local state."""
 
     def __init__(self, space: ComponentHost, position: int) -> None:
-        self.space, self.position = space, position
+        self.space = space
+        self.position = position
         self.shift = WIDTH * position
-        self.enabled: dict[int, EnabledMoves] = {}
+        self.enabled: dict[int, EnabledMoves] = {}  # By the id of the local state.
         self.inbox = 0  # The bits of messages in flight to this component, if the network stores messages as bits.
         self.bits = 0  # The inbox bits, plus the bits that record which messages were ever sent to it.
 
@@ -70,7 +85,8 @@ class Component:
         enabled = self.enabled.get(local)
         if enabled is None:
             spontaneous = list(self.spontaneous(local))  # This can add bits to the inbox, so it must come first.
-            enabled = self.enabled[local] = EnabledMoves(spontaneous, self.inbox)
+            enabled = EnabledMoves(spontaneous, self.inbox)
+            self.enabled[local] = enabled
         return enabled
 
     def register_message(self, in_flight: int, ever_sent: int) -> None:
@@ -78,6 +94,7 @@ class Component:
         if not self.inbox & in_flight:
             self.inbox |= in_flight
             self.bits |= in_flight | ever_sent
+            # The message is new, so it may have an effect in any of the local states seen so far.
             for enabled in self.enabled.values():
                 enabled.relevant |= in_flight
 
@@ -86,7 +103,8 @@ class Component:
         enabled = self.enabled_in(local)
         moves = enabled.by_envelope.get(envelope)
         if moves is None:
-            moves = enabled.by_envelope[envelope] = list(self.reactions(local, envelope))
+            moves = list(self.reactions(local, envelope))
+            enabled.by_envelope[envelope] = moves
         return moves
 
     def spontaneous(self, local: int) -> Iterator[Move]:
@@ -100,13 +118,28 @@ class Component:
     def move(
         self, step: Step, before: int, after: int, sends: tuple[int, ...], *costs: str, clears: bool = False
     ) -> Move:
-        """Build the move from one local state to another."""
-        cost = self.space.environments.cost_id(self.space.budgets.cost(*costs), Action.of(step, costs))
+        """Build the move from one local state to another.
+
+        Args:
+            step: The description of the move, for counterexamples.
+            before: The id of the local state in which the move is enabled.
+            after: The id of the local state to which it leads.
+            sends: The ids of the messages that it sends.
+            costs: The names of the budgets that it counts toward.
+            clears: Whether the messages in flight to this component are lost.
+        """
+        space = self.space
+        cost = space.environments.cost_id(space.budgets.cost(*costs), Action.of(step, costs))
+        if step.error:
+            # The search tests the cost of a move anyway, so a negative one marks a failure without a second test.
+            cost = -1 - cost
         if len(set(sends)) < len(sends):
+            # One bit cannot show that a message was sent twice, so that fact is recorded separately.
             repeated = tuple(envelope for envelope, copies in Counter(sends).items() if copies > 1)
-            self.space.activity.resent |= self.space.mask_of(repeated)
+            space.activity.resent |= space.mask_of(repeated)
+        # The delta may be negative. The field holds `before`, so the sum never borrows from a neighboring field.
         delta = (after - before) << self.shift
-        return Move(-1 - cost if step.error else cost, delta, self.space.mask_of(sends), clears, sends, step)
+        return Move(cost, delta, space.mask_of(sends), clears, sends, step)
 
 
 class NodeComponent(Component):
@@ -117,45 +150,51 @@ class NodeComponent(Component):
         self.table = table
 
     def spontaneous(self, local: int) -> Iterator[Move]:
-        state, budgets = self.table.locals[local], self.space.budgets
-        if state.condition == "new":
+        condition = self.table.locals[local].condition
+        if condition == "new":
             yield from self._handle("start", local, START)
-        elif state.condition == "down":
-            if budgets.allows("restarts"):
-                yield from self._handle("restart", local, START, "restarts")
-        else:
-            fired = [
-                move
-                for name in (due(state.timers) if budgets.allows("timers") else ())
-                for move in self._handle("fire", local, name, "timers")
-            ]
-            yield from (move for move in fired if not move.clears)
-            if budgets.allows("crashes"):
-                down = self.table.crashed(local)
-                yield self.move(Step("crash", self.position), local, down, (), "crashes", clears=True)
-            # Crashes inside a handler come last, because a plain crash makes a simpler counterexample.
-            yield from (move for move in fired if move.clears)
+        elif condition == "up":
+            yield from self._timers_and_crashes(local)
+        elif self.space.budgets.allows("restarts"):
+            # A restart is the same event as the first start. Only the contents of storage differ.
+            yield from self._handle("restart", local, START, "restarts")
+
+    def _timers_and_crashes(self, local: int) -> Iterator[Move]:
+        budgets = self.space.budgets
+        firings: list[Move] = []
+        if budgets.allows("timers"):
+            for timer in due(self.table.locals[local].timers):
+                firings += self._handle("fire", local, timer, "timers")
+
+        # Among equally short counterexamples, the search reports the one that it finds first. A plain crash is easier
+        # to understand than one within a handler, so it is listed earlier.
+        yield from (move for move in firings if not move.clears)
+        if budgets.allows("crashes"):
+            down = self.table.crashed(local)
+            yield self.move(Step("crash", self.position), local, down, (), "crashes", clears=True)
+        yield from (move for move in firings if move.clears)
 
     def reactions(self, local: int, envelope: int, kind: StepKind = "deliver", *costs: str) -> Iterator[Move]:
         if self.table.locals[local].condition == "up":
             yield from self._handle(kind, local, envelope, *costs)
 
     def _handle(self, kind: StepKind, local: int, event: Event, *costs: str) -> Iterator[Move]:
+        """Yield a move for each outcome of an event."""
         for outcome in self.table.outcomes(local, event):
             step = Step(kind, self.position, event, outcome.choices, outcome.point, outcome.error, outcome.crash)
-            if outcome.error or outcome.sends or outcome.after != local or self.space.idle_steps:
-                yield self._move(step, local, outcome, *costs)
+            has_effect = outcome.error or outcome.sends or outcome.after != local
+            if not has_effect and not self.space.idle_steps:
+                # There is nothing to explore, but the report should still say that the handler ran.
+                self.space.activity.actions.add(Action.of(step, costs))
+            elif outcome.point is None:
+                yield self.move(step, local, outcome.after, outcome.sends, *costs)
             else:
-                self.space.activity.actions.add(Action.of(step, costs))  # The handler ran, but changed nothing.
-
-    def _move(self, step: Step, local: int, outcome: LocalTransition, *costs: str) -> Move:
-        if outcome.point is None:
-            return self.move(step, local, outcome.after, outcome.sends, *costs)
-        return self.move(step, local, outcome.after, outcome.sends, *costs, "crashes", clears=True)
+                # The node crashes within the handler. The event and the crash together are a single step.
+                yield self.move(step, local, outcome.after, outcome.sends, *costs, "crashes", clears=True)
 
 
 class ClientComponent(Component):
-    """A client, whose moves are replies and timeouts. `Space` adds invocations, which depend on other components."""
+    """A client, whose moves are replies and timeouts. The moves that send requests are in invocations.py."""
 
     def __init__(self, space: ComponentHost, position: int, client: Client) -> None:
         super().__init__(space, position)

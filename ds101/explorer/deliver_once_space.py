@@ -124,7 +124,7 @@ class DeliverOnceSpace(Space):
         for index in range(count) if position is None else range(count)[position : position + 1]:
             key = fields[index], fields[count + index], partition
             enabled += self._prepared[index].get(key) or self._prepare(self.components[index], key)
-        for move in self.invocations(fields) if self.client_components else ():
+        for move in self.invocations.enabled(fields) if self.client_components else ():
             index = move.step.position
             if position in (None, index):
                 inbox = fields[count + index]
@@ -247,10 +247,10 @@ class DeliverOnceSpace(Space):
         return mask
 
     def sent_bit(self, envelope: int) -> int:
-        return self.low + envelope
+        return self.message_shift + envelope
 
     def envelope_of_bit(self, bit: int) -> int:
-        return bit - self.low
+        return bit - self.message_shift
 
     def in_flight(self, state: State, position: int) -> list[int]:
         inbox = self.unpack(state)[self._count + position]

@@ -41,10 +41,14 @@ class DuplicatingNetworkSpace(Space):
         Iterating over `Move` objects and their costs took twice as long.
         """
         states: list[State] = []
-        add, envelopes = states.append, len(self.messages.envelopes)
-        receivable = self._receivable(fields) if self.crashing else -1
+        add = states.append
+        envelopes = len(self.messages.envelopes)
+        receivable = -1  # All bits are set, because a message is lost at once only if its receiver is down.
+        if self.crashing:
+            receivable = self._receivable(fields)
         payments = self.environments.payments[fields[-1]]
         for component, local in zip(self.components, fields):  # noqa: B905  # The row also has the environment.
+            # Both lookups almost always hit their cache, and then need no call to a Python function.
             enabled = component.enabled.get(local) or component.enabled_in(local)
             flat = enabled.flat.get(state & enabled.relevant) or self._flat(component, local, state)
             silent, sending, sent, others = flat
@@ -64,8 +68,9 @@ class DuplicatingNetworkSpace(Space):
                     self.note_failure(fields[-1], move)
                 elif cost not in payments or payments[cost] is not None:
                     self._add_after(states, state, fields, move, receivable)
-        for move in self.invocations(fields) if self.client_components else ():
-            self._add_after(states, state, fields, move, receivable)
+        if self.client_components:
+            for move in self.invocations.enabled(fields):
+                self._add_after(states, state, fields, move, receivable)
         if self.crashing and envelopes != len(self.messages.envelopes):
             return self.successors(state, fields)  # A new message appeared, which the mask above did not cover.
         return states
@@ -74,7 +79,7 @@ class DuplicatingNetworkSpace(Space):
         components = [component for component in self.components if position in (None, component.position)]
         enabled = [self._enabled(component, fields[component.position], state) for component in components]
         receivable = self._receivable(fields)
-        for move in (*chain(*enabled), *self.invocations(fields)):
+        for move in (*chain(*enabled), *self.invocations.enabled(fields)):
             if position not in (None, move.step.position):
                 continue
             states: list[State] = []
@@ -129,17 +134,17 @@ class DuplicatingNetworkSpace(Space):
     def mask_of(self, sends: tuple[int, ...]) -> int:
         mask = 0
         for envelope in sends:
-            bit = 1 << (self.low + self._stride * envelope)
+            bit = 1 << (self.message_shift + self._stride * envelope)
             recorded = bit << 1 if self.records else 0
             self.components[self.messages.receivers[envelope]].register_message(bit, recorded)
             mask |= bit | recorded
         return mask
 
     def sent_bit(self, envelope: int) -> int:
-        return self.low + self._stride * envelope + self._stride - 1
+        return self.message_shift + self._stride * envelope + self._stride - 1
 
     def envelope_of_bit(self, bit: int) -> int:
-        return (bit - self.low) // self._stride
+        return (bit - self.message_shift) // self._stride
 
     def in_flight(self, state: State, position: int) -> list[int]:
         return [self.envelope_of_bit(bit) for bit in bits_of(state & self.components[position].inbox)]

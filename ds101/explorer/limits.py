@@ -15,9 +15,9 @@ from typing import Any
 import psutil
 
 from ds101.errors import Mistake
-from ds101.explorer.progress import Progress
 from ds101.host import IN_BROWSER
 from ds101.processes.capacity import capacity
+from ds101.processes.progress import ProgressLine
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, OutOfTime, handler_timeout
 
 STATES_PER_CHECK = 256  # States between two checks of the limits.
@@ -26,6 +26,15 @@ MEMORY_CHECK_INTERVAL = 8  # Reading the memory usage is slow, so only one check
 MAX_GROWTH_PER_CHECK = 32_000_000  # Bytes that the process may allocate between two memory checks.
 RESERVED_MEMORY = 200_000_000  # Bytes of the machine's memory that a search leaves for other programs.
 BROWSER_MEMORY = 1_000_000_000  # Bytes that Python may use in a browser, which ends a tab that grows too large.
+
+
+class Progress(ProgressLine):
+    """A line that shows the progress of a search. Use it as a context manager, which erases the line on exit."""
+
+    def report(self, states: int, depth: int, elapsed: float) -> None:
+        """Update the line, unless it was updated very recently."""
+        if self.is_due(elapsed):
+            self.show(f"searched {states:,} states, {depth} steps deep, {states / elapsed:,.0f} states/s", elapsed)
 
 
 @dataclass

@@ -1,9 +1,32 @@
-"""Breadth-first search, which visits each state once and therefore finds a shortest counterexample first."""
+r"""Breadth-first search, which visits each state once and finds a shortest counterexample.
+
+To the search, a *state* is an int that describes the whole cluster (space.py explains the packing), and a *step* is one
+event, such as a delivery or a crash. To *expand* a state is to compute its *successors*, the states one step away.
+
+The search works level by level. Level 0 holds the initial states, and level d + 1 holds the successors of level d that
+have not been seen before. Each state of a level is checked against the invariants and then expanded. The first bad
+state is therefore as few steps from the start as any bad state can be.
+
+One dict, `seen`, does two jobs. Its keys keep the search from expanding a state twice, although many interleavings lead
+to it. Its values record the *parent* from which each state was first reached:
+
+    level 0      A          seen = {A: None, B: A, C: A, D: B, E: C}
+                / \
+    level 1    B   C        D is a successor of both B and C, but B found it first.
+                \ / \
+    level 2      D   E      If D violates an invariant, its parents give the counterexample A, B, D.
+
+The steps themselves are not stored. Only a few paths are ever reported, so the steps along those are recovered
+afterward, by asking the space which step leads from each state to the next.
+
+Depth-first search is the usual alternative. It does not have to hold a whole level in memory, but the first
+counterexample that it finds can wander through hundreds of irrelevant steps, and a student has to read every one.
+Both kinds of search need `seen`, so the saving would be modest anyway.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import chain
 from typing import NamedTuple
 
 from ds101.explorer.limits import RUNS_PER_CHECK, STATES_PER_CHECK, Limits, state_limit_reason
@@ -11,47 +34,34 @@ from ds101.explorer.predicates import MemoizedPredicate
 from ds101.explorer.space import Fields, Space, State
 from ds101.explorer.steps import Step
 from ds101.explorer.symmetry import Symmetry
-from ds101.explorer.symmetry_check import ClientCheck, PredicateCheck
+from ds101.explorer.symmetry_check import state_checks
 from ds101.gc_pause import gc_paused
 
 
+class Predicates(NamedTuple):
+    """The user's functions that a search evaluates in each state."""
+
+    invariants: Sequence[MemoizedPredicate]  # Each must be true in every state.
+    goals: Sequence[MemoizedPredicate]  # Each should be true in some state.
+    prunes: Sequence[MemoizedPredicate]  # A state in which one is true is checked, but not expanded.
+
+
 class Failure(NamedTuple):
-    """A state that violates an invariant (`predicate`) or from which a handler fails (`step`)."""
+    """The end of a counterexample. Either `predicate` or `step` is set."""
 
     state: State
-    predicate: MemoizedPredicate | None
+    predicate: MemoizedPredicate | None  # The invariant that is false in the state.
     why: str
-    step: Step | None = None
-
-
-class Predicates(NamedTuple):
-    """The predicates that a search evaluates in each state."""
-
-    invariants: Sequence[MemoizedPredicate]
-    goals: Sequence[MemoizedPredicate]
-    prunes: Sequence[MemoizedPredicate]
-
-
-def violated_invariant(predicates: Predicates, state: State, fields: Fields) -> Failure | None:
-    """Return the failure of the first invariant that is false in a state, or None."""
-    for predicate in predicates.invariants:
-        answer = predicate.answer(state, fields)
-        if answer.holds is False:
-            return Failure(state, predicate, answer.why)
-    return None
-
-
-def is_pruned(predicates: Predicates, state: State, fields: Fields) -> bool:
-    """Return whether the search must not continue from a state."""
-    return any(predicate.answer(state, fields).holds for predicate in predicates.prunes)
+    step: Step | None = None  # The step from the state whose handler raises an exception or does not exist.
 
 
 class Search:
     """A breadth-first search that can be stopped and resumed.
 
-    `seen` maps each state to its parent, or to None for an initial state. `level` holds the states that are `depth`
-    steps deep, of which those from `cursor` onward have not been examined yet. Under symmetry, both hold
-    representatives, which no run may actually reach, whereas `broken` and `path_to` always describe a real run.
+    Call `resume` to search. If `broken` is set afterward, `path_to(broken.state)` is a shortest counterexample.
+
+    On a first reading, assume that `symmetry` is None. Otherwise, states that differ only in the names of
+    interchangeable nodes count as one, and the search stores a single *representative* for all of them.
     """
 
     def __init__(
@@ -61,80 +71,79 @@ class Search:
         initial_states: Sequence[State],
         symmetry: Symmetry | None,
     ) -> None:
-        self.space, self.predicates, self.initial_states = space, predicates, initial_states
+        self.space = space
+        self.predicates = predicates
+        self.initial_states = initial_states
         self.symmetry = symmetry
-        self._symmetry_checks: list[ClientCheck | PredicateCheck] = []
-        if symmetry is not None:
-            self._symmetry_checks += [ClientCheck(symmetry, component) for component in space.client_components]
-            self._symmetry_checks += [PredicateCheck(symmetry, predicate) for predicate in chain(*predicates)]
-        self.depth = self.transitions = self.pruned = self.undecided = 0
-        self.level: list[State] = []
-        self.next: list[State] = []
-        self.cursor = self.max_states = 0
-        self.broken: Failure | None = None
-        self.reached: dict[str, State] = {}  # The first state that satisfies each goal.
-        self.has_found_all = False  # True once all goals are reached, if there are no invariants.
-        self.stopped = ""  # The reason, if the search stopped early.
-        self.is_at_state_limit = False  # Whether that reason is the limit on states.
-        self.seen: dict[State, State | None] = {}
-        for first in map(self._representative, initial_states):
-            if first not in self.seen:
-                self.seen[first] = None
-                self.level.append(first)
-        self._pruned_in_frontier = self._undecided_in_frontier = 0
+        self._symmetry_checks = state_checks(symmetry, [*predicates.invariants, *predicates.goals, *predicates.prunes])
 
-    def _representative(self, state: State) -> State:
-        return state if self.symmetry is None else self.symmetry.canonical(state)
+        # The position of the search. It is kept here, not in local variables, so that `resume` can pick it up again.
+        self.seen: dict[State, State | None] = {}  # The parent of each state, or None for an initial state.
+        self.depth = 0
+        self.level: list[State] = []  # The states that are `depth` steps from the start.
+        self._cursor = 0  # The index in `level` of the next state to visit.
+        self._next_level: list[State] = []
+
+        # What the search has found.
+        self.broken: Failure | None = None
+        self.reached: dict[str, State] = {}  # The first state that satisfies each goal, by the goal's name.
+        self.has_found_all = False  # Whether every goal is reached and there is no invariant to keep checking.
+        self.stopped = ""  # The reason, if a limit ended the search early.
+        self.is_at_state_limit = False  # Whether that was the limit on states.
+
+        # Counts for the report.
+        self.transitions = 0
+        self.pruned = 0
+        self.undecided = 0  # How often an invariant was inconclusive.
+        # The shares of the last two counts that come from `_check_frontier`.
+        self._pruned_in_frontier = 0
+        self._undecided_in_frontier = 0
+
+        for state in initial_states:
+            representative = self._representative(state)
+            if representative not in self.seen:
+                self.seen[representative] = None
+                self.level.append(representative)
 
     @property
     def is_done(self) -> bool:
         """True if there is nothing left to search for."""
-        all_goals_reached = (
-            not self.predicates.invariants and self.predicates.goals and len(self.reached) == len(self.predicates.goals)
-        )
-        return self.broken is not None or bool(all_goals_reached) or not self.level
+        return self.broken is not None or self.has_found_all or not self.level
 
     def resume(self, limits: Limits, states: int, max_depth: int | None) -> None:
-        """Search until there is nothing left to find, a limit is reached, or depth `max_depth` is finished.
+        """Search until there is nothing left to find or a limit is reached.
 
-        If the search stops because it has found `states` states, it still checks all of them.
+        Args:
+            limits: The limits on time and memory.
+            states: The number of states after which to stop. All states that were found are still checked.
+            max_depth: The last level to check, or None for no limit.
         """
-        self.stopped, self.max_states = "", states
+        self.stopped = ""
         self.is_at_state_limit = False
-        # The states on the frontier are about to be visited again, and must not count twice.
-        self.pruned -= self._pruned_in_frontier
-        self.undecided -= self._undecided_in_frontier
-        self._pruned_in_frontier = self._undecided_in_frontier = 0
+        self._uncount_frontier()
+
+        # Nearly everything that a search allocates stays in use, so the garbage collector would scan it in vain.
         with gc_paused():
-            while not self.is_done and not self.stopped:
-                self._search_level(limits, expand=max_depth is None or self.depth < max_depth)
-                if self.cursor == len(self.level) and not (self.stopped or self.broken or self.has_found_all):
-                    if max_depth is not None and self.depth >= max_depth:
-                        self.stopped = (
-                            f"the depth limit of {max_depth} was reached" if self._has_deeper_states() else ""
-                        )
-                        self.level = [] if not self.stopped else self.level
-                        return
-                    self.level, self.next, self.cursor = self.next, [], 0
-                    self.depth += bool(self.level)
-        if self.max_states <= len(self.seen) and self.stopped:
+            while not self.is_done:
+                is_last_level = max_depth is not None and self.depth >= max_depth
+                self._search_level(limits, states, expand=not is_last_level)
+                if self.stopped or self.is_done:
+                    break
+                if is_last_level:
+                    self._stop_at_depth_limit(max_depth)
+                    return
+                self._begin_next_level()
+
+        if self.stopped and len(self.seen) >= states:
             self._check_frontier()
 
-    def _has_deeper_states(self) -> bool:
-        """Return whether one more step could find a new state or a failing handler."""
-        for state in self.level:
-            fields = self.space.unpack(state)
-            if not is_pruned(self.predicates, state, fields):
-                for step, after in self.space.moves(state, fields):
-                    if step.error or self._representative(after) not in self.seen:
-                        return True
-        return False
-
-    def _search_level(self, limits: Limits, expand: bool) -> None:
-        while self.cursor < len(self.level) and not self.is_done:
-            self.is_at_state_limit = len(self.seen) >= self.max_states
-            if self.is_at_state_limit:
-                self.stopped = state_limit_reason(self.max_states)
+    def _search_level(self, limits: Limits, max_states: int, expand: bool) -> None:
+        """Visit the rest of the current level, unless a limit or a result ends the search first."""
+        # Reading the clock and the memory usage for every state would be slow, so the limits are checked per batch.
+        while self._cursor < len(self.level) and not self.is_done:
+            if len(self.seen) >= max_states:
+                self.is_at_state_limit = True
+                self.stopped = state_limit_reason(max_states)
             else:
                 self.stopped = limits.reached(self.seen, self.depth, self.space.determinism.runs)
             if self.stopped:
@@ -142,54 +151,94 @@ class Search:
             self._search_batch(expand)
 
     def _search_batch(self, expand: bool) -> None:
-        """Check and expand the next states, until it is time to check the limits again."""
-        space, determinism = self.space, self.space.determinism
-        canonical = None if self.symmetry is None else self.symmetry.canonical
-        seen, add, max_runs = self.seen, self.next.append, determinism.runs + RUNS_PER_CHECK
-        for index in range(self.cursor, min(len(self.level), self.cursor + STATES_PER_CHECK)):
-            self.cursor = index + 1
-            state = self.level[index]
+        """Check and expand the next few states of the level. This is the heart of the search."""
+        # The loop runs once per state and its inner loop once per transition, so both use local variables.
+        space = self.space
+        seen = self.seen
+        symmetry = self.symmetry
+        next_level = self._next_level
+        # Most states need only cached results. A batch that does run handlers is much slower, so it ends sooner.
+        determinism = space.determinism
+        max_handler_runs = determinism.runs + RUNS_PER_CHECK
+
+        for state in self.level[self._cursor : self._cursor + STATES_PER_CHECK]:
+            self._cursor += 1
             fields = space.unpack(state)
-            if self._visit(state, fields) and expand:
+            may_expand = self._visit(state, fields)
+            if may_expand and expand:
                 successors = space.successors(state, fields)
                 self.transitions += len(successors)
-                if canonical is not None:  # A state that has been seen is already a representative.
-                    successors = [canonical(after) for after in successors if after not in seen]
+                if symmetry is not None:
+                    # Finding a representative is costly, and a state in `seen` is already one.
+                    successors = [symmetry.canonical(after) for after in successors if after not in seen]
                 for after in successors:
+                    # The first parent is on the earliest level, so it is never replaced.
                     if after not in seen:
                         seen[after] = state
-                        add(after)
+                        next_level.append(after)
                 if space.failed:
                     self.broken = self._shortest_failure(state)
-            if self.broken or self.has_found_all or determinism.runs > max_runs:
+            if self.broken or self.has_found_all or determinism.runs > max_handler_runs:
                 return
 
     def _visit(self, state: State, fields: Fields) -> bool:
-        """Evaluate all predicates in a state, and return whether to expand it."""
+        """Evaluate all predicates in a state, and return whether the search may continue from it."""
         predicates = self.predicates
         for check in self._symmetry_checks:
             check.check(state)
-        for predicate in predicates.invariants:
-            answer = predicate.answer(state, fields)
-            if not answer.holds:
-                if answer.holds is None:
-                    self.undecided += 1
-                    continue
+
+        for invariant in predicates.invariants:
+            holds = invariant.answer(state, fields).holds
+            if holds is None:
+                # This rules out the verdict "holds", but another state may still show a definite violation.
+                self.undecided += 1
+            elif not holds:
                 self.broken = self._failure_in(state)
                 return False
-        for predicate in predicates.goals:
-            if predicate.name not in self.reached and predicate.answer(state, fields).holds:
-                self.reached[predicate.name] = state
+
+        for goal in predicates.goals:
+            if goal.name not in self.reached and goal.answer(state, fields).holds:
+                self.reached[goal.name] = state
+                # One state settles a goal, whereas an invariant has to be checked in all of them.
                 self.has_found_all = not predicates.invariants and len(self.reached) == len(predicates.goals)
-        for predicate in predicates.prunes:
-            if predicate.answer(state, fields).holds:
+
+        # Prunes come last, so that they cannot hide a violation in the state itself.
+        for prune in predicates.prunes:
+            if prune.answer(state, fields).holds:
                 self.pruned += 1
                 return False
         return not self.has_found_all
 
+    def _begin_next_level(self) -> None:
+        self.level = self._next_level
+        self._next_level = []
+        self._cursor = 0
+        # An empty level ends the search, and `depth` should then be that of the deepest state.
+        if self.level:
+            self.depth += 1
+
+    # Counterexamples
+
+    def path_to(self, state: State) -> list[State]:
+        """Return the states of a shortest run to this state, beginning with an initial state.
+
+        Under symmetry, the run may end in an equivalent state in which the nodes have other names.
+        """
+        path = []
+        ancestor: State | None = self._representative(state)
+        while ancestor is not None:
+            path.append(ancestor)
+            ancestor = self.seen[ancestor]
+        path.reverse()
+        if self.symmetry is not None:
+            return self.symmetry.real_path(path, self.initial_states)
+        return path
+
     def _shortest_failure(self, state: State) -> Failure:
-        """Return the failure of a handler in this state, unless an invariant fails one step sooner."""
-        for other in self.level[self.cursor :]:
+        """Return the failure to report when a handler has failed in a step from this state."""
+        # That counterexample has `depth` + 1 steps, counting the failing one. If a state in the rest of this level
+        # violates an invariant, its counterexample has only `depth` steps.
+        for other in self.level[self._cursor :]:
             if violated_invariant(self.predicates, other, self.space.unpack(other)):
                 for check in self._symmetry_checks:
                     check.check(other)
@@ -197,38 +246,70 @@ class Search:
         return self._failure_in(state)
 
     def _failure_in(self, representative: State) -> Failure:
-        """Describe the violated invariant or the failing handler of a state, with the node names of a real run."""
+        """Describe the violated invariant or the failing handler of a state that is known to have one."""
+        # The description names nodes, so it must come from the state in which the reported run really ends.
         state = self.path_to(representative)[-1]
         fields = self.space.unpack(state)
-        if failure := violated_invariant(self.predicates, state, fields):
-            return failure
-        step = next(step for step, _ in self.space.moves(state, fields) if step.error)
-        return Failure(state, None, step.error, step)
+        violation = violated_invariant(self.predicates, state, fields)
+        if violation is not None:
+            return violation
+        failing_step = next(step for step, _ in self.space.moves(state, fields) if step.error)
+        return Failure(state, None, failing_step.error, failing_step)
+
+    def _representative(self, state: State) -> State:
+        if self.symmetry is None:
+            return state
+        return self.symmetry.canonical(state)
+
+    # Stopping at a limit
+
+    def _stop_at_depth_limit(self, max_depth: int | None) -> None:
+        # If the space happens to end at this depth, the limit has hidden nothing and the search is complete.
+        if self._has_deeper_states():
+            self.stopped = f"the depth limit of {max_depth} was reached"
+        else:
+            self.level = []
+
+    def _has_deeper_states(self) -> bool:
+        """Return whether one more step could find a new state or a failing handler."""
+        for state in self.level:
+            fields = self.space.unpack(state)
+            if is_pruned(self.predicates, state, fields):
+                continue
+            for step, after in self.space.moves(state, fields):
+                if step.error or self._representative(after) not in self.seen:
+                    return True
+        return False
 
     def _check_frontier(self) -> None:
-        """Check the states that were found but not yet examined, without expanding them."""
-        pruned, undecided = self.pruned, self.undecided
-        for state in (*self.level[self.cursor :], *self.next):
+        """Check the *frontier*, the states that were found but not yet visited, without expanding them."""
+        # The report counts every state in `seen`, so none of them may go unchecked.
+        pruned_before = self.pruned
+        undecided_before = self.undecided
+        for state in self.level[self._cursor :] + self._next_level:
             self._visit(state, self.space.unpack(state))
             if self.broken:
                 break
-        self._pruned_in_frontier = self.pruned - pruned
-        self._undecided_in_frontier = self.undecided - undecided
+        self._pruned_in_frontier = self.pruned - pruned_before
+        self._undecided_in_frontier = self.undecided - undecided_before
 
-    def path_to(self, state: State) -> list[State]:
-        """Return the states of a shortest run to this state, or to one in its orbit."""
-        path = [self._representative(state)]
-        while (before := self.seen[path[-1]]) is not None:
-            path.append(before)
-        path.reverse()
-        return path if self.symmetry is None else self._real_path(path)
+    def _uncount_frontier(self) -> None:
+        """Take back what `_check_frontier` counted, because a resumed search visits those states again."""
+        self.pruned -= self._pruned_in_frontier
+        self.undecided -= self._undecided_in_frontier
+        self._pruned_in_frontier = 0
+        self._undecided_in_frontier = 0
 
-    def _real_path(self, representatives: Sequence[State]) -> list[State]:
-        """Return the states of a run that passes through the orbits of these states."""
-        path: list[State] = []
-        candidates = self.initial_states
-        for target in representatives:
-            if path:
-                candidates = [after for _, after in self.space.moves(path[-1], self.space.unpack(path[-1]))]
-            path.append(next(state for state in candidates if self._representative(state) == target))
-        return path
+
+def violated_invariant(predicates: Predicates, state: State, fields: Fields) -> Failure | None:
+    """Return the failure of the first invariant that is false in a state, or None."""
+    for invariant in predicates.invariants:
+        answer = invariant.answer(state, fields)
+        if answer.holds is False:  # None means inconclusive, which is not a violation.
+            return Failure(state, invariant, answer.why)
+    return None
+
+
+def is_pruned(predicates: Predicates, state: State, fields: Fields) -> bool:
+    """Return whether the search must not continue from a state."""
+    return any(prune.answer(state, fields).holds for prune in predicates.prunes)

@@ -8,9 +8,11 @@ from typing import Any
 
 from ds101.errors import Mistake
 from ds101.explorer.budgets import UNLIMITED, Budgets
+from ds101.explorer.components import WIDTH
 from ds101.explorer.deliver_once_space import DeliverOnceSpace
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
 from ds101.explorer.evidence import record_start
+from ds101.explorer.fault_state import Environment
 from ds101.explorer.networks import check_network
 from ds101.explorer.result import Witness
 from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule, has_crash
@@ -57,7 +59,7 @@ class SearchConfig:
         source = self.space(budgets, space.features._replace(idle=self.network != "set"))
         followed = follow_schedule(source, schedule)
         run = [(before, step, after) for before, step, after in followed if step != LOOP and not step.error]
-        state = space.adopt(source, run[-1][2] if run else source.blank())
+        state = _adopt(space, source, run[-1][2] if run else source.blank())
         record_start(space, run)
 
         failing = next((step for _, step, _ in followed if step.error), None)
@@ -123,3 +125,37 @@ class SearchConfig:
         arguments += ["clients=clients"] if self.clients else []
         arguments += [f"network={self.network!r}"] if self.network != "set" else []
         return f"replay({', '.join(arguments)})"
+
+
+def _adopt(space: Space, source: Space, state: State) -> State:
+    """Copy a state from `source`, which has other budgets, and give it the full budgets of `space`.
+
+    `space` must be unused, so that each message can keep its id and its bits.
+    """
+    for kind in source.types.values():
+        space.types.add(kind)
+    for number, envelope in enumerate(source.messages.envelopes):
+        space.messages.number_of(envelope)
+        space.mask_of((number,))  # This registers the message's bits with its receiver.
+    space.activity.resent = source.activity.resent
+
+    fields = source.unpack(state)
+    adopted = space.message_bits(state)
+    for position in range(len(space.names)):
+        adopted += _adopt_local(space, source, position, fields[position]) << (WIDTH * position)
+    for position, inbox in enumerate(source.inbox_ids(fields)):
+        adopted += space.inbox_field(position, source.inbox_contents(position, inbox))
+    partition = source.environments.environments[fields[-1]].partition
+    return adopted + space.environments.delta(0, Environment(space.budgets.full(), partition))
+
+
+def _adopt_local(space: Space, source: Space, position: int, local: int) -> int:
+    """Return the id in `space` of a local state of `source`."""
+    if position >= len(space.nodes):
+        index = position - len(space.nodes)
+        return space.clients[index].id_of(source.clients[index].locals[local])
+    # Each codec has its own numbers for classes and functions, so the values must be encoded again.
+    original = source.tables[position].locals[local]
+    attributes = space.codec.encode(source.codec.decode(original.attributes))
+    storage = tuple((key, space.codec.encode(source.codec.decode(tree))) for key, tree in original.storage)
+    return space.tables[position].id_of(original._replace(attributes=attributes, storage=storage))

@@ -59,6 +59,19 @@ class Symmetry:
             parts = [*map(swap.part, parts)]
         return min(closure(parts, ties)) if ties else sum(parts)
 
+    def real_path(self, representatives: Sequence[State], initial_states: Sequence[State]) -> list[State]:
+        """Return the states of a run that passes through the orbits of these representatives.
+
+        The representatives themselves may not form a run, because each one can name the nodes differently.
+        """
+        path: list[State] = []
+        candidates = initial_states
+        for target in representatives:
+            if path:
+                candidates = [after for _, after in self.space.moves(path[-1], self.space.unpack(path[-1]))]
+            path.append(next(state for state in candidates if self.canonical(state) == target))
+        return path
+
     def parts(self, state: State) -> Parts:
         """Split a state into parts that recur in many states, so that their renamed forms are worth caching."""
         if self._known_envelopes != len(self._envelopes):

@@ -169,3 +169,14 @@ def _renamed(outcomes: Sequence[LocalTransition], position: int, swap: Permutati
 def _treats_differently(swap: Permutation) -> str:
     first, second = sorted(swap.names)
     return f"treats {first} and {second} differently, so they are not interchangeable."
+
+
+def state_checks(
+    symmetry: Symmetry | None, predicates: Sequence[MemoizedPredicate]
+) -> list[ClientCheck | PredicateCheck]:
+    """Return the checks that a search must apply to each state. A search without symmetry needs none."""
+    if symmetry is None:
+        return []
+    client_checks = [ClientCheck(symmetry, component) for component in symmetry.space.client_components]
+    predicate_checks = [PredicateCheck(symmetry, predicate) for predicate in predicates]
+    return [*client_checks, *predicate_checks]

@@ -14,8 +14,7 @@ from rich.console import Console
 
 from ds101 import Call, Message, Mistake, Node, Timer, Verdict, explore, on
 from ds101.explorer import View, replay
-from ds101.explorer.limits import Limits
-from ds101.explorer.progress import Progress
+from ds101.explorer.limits import Limits, Progress
 from ds101.explorer.trace_builder import STEP
 from ds101.processes.progress import redirect_progress
 
@@ -387,7 +386,7 @@ def test_only_a_long_search_shows_a_progress_line():
 @pytest.mark.subprocess
 def test_no_progress_is_shown_without_a_terminal():
     script = (
-        "from ds101.explorer.progress import Progress\n"
+        "from ds101.explorer.limits import Progress\n"
         "with Progress() as progress:\n"
         "    progress.report(250_000, 12, elapsed=2.5)\n"
         "    progress.report(250_000, 12, elapsed=9.0)\n"

@@ -8,7 +8,7 @@ from random import Random
 from typing import ClassVar
 
 from ds101.errors import Mistake
-from ds101.explorer.probes.hash_perturbation import perturbed_hashes
+from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.world.handler_run import current_handler
