@@ -171,7 +171,7 @@ class HandlerRunner:
             self.unsupported.append(reason)
 
     def _call_handler(self, node: Node, event: Event, event_id: str, reordering: Reordering | None) -> None:
-        handler: Callable[..., object]
+        handler: Callable[..., None]
         if event == START:
             handler = start_node
             arguments: tuple[Any, ...] = (node,)
