@@ -113,8 +113,8 @@ def _forwarder() -> Callable[..., None]:
 def forward_event(node: SandboxedNode, event: Any, sender: str | None = None) -> None:
     """Forward a message or timer to the sandbox."""
     context = node._context
-    if isinstance(context, SimulatedNode) and context.message is event:
-        body = context.message_body
+    if isinstance(context, SimulatedNode) and context.decoder.latest_message is event:
+        body = context.decoder.latest_body
     else:
         body = encode_json(body_of(event))
     ask(node, type(event).__name__, body, sender)

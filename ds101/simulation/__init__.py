@@ -1,16 +1,23 @@
 """A deterministic simulation that runs nodes in virtual time and derives every random choice from one seed.
 
+To learn how it works, read the first five files in order.
+
 - simulation.py         `Simulation`, which inherits most of its methods from `ds101.world`
-- engine.py             the engine behind those methods
 - event_queue.py        pending actions, ordered by virtual time
-- simulated_node.py     a single node
+- engine.py             the engine that executes the user's commands
 - simulated_network.py  message delivery and network faults
+- simulated_node.py     a single node: receiving, storing, sending, crashing and restarting
+- envelope.py           a message in flight
+- node_network.py       the network interface that a node uses
+- message_decoder.py    the decoding of messages, and its caches
 - stale_messages.py     redelivery of old messages
+- instrumented_node.py  a node that reports to the crash probe and the debugger, and records changes
 - crash_probe.py        the hook for crashing a node between two storage writes or sends
-- envelope.py           a message in flight, and the network interface that a node uses
+- storm_limits.py       the limits that stop a run without end
 - event_buffer.py       the recorded events
 - stdout_prefix.py      node names in front of printed output
 - determinism.py        a check that a run depends only on its seed
+- replayable_engine.py  the engine with a lock and a journal, for the live view
 - journal.py            the faults and calls of a run, from which it can be replayed
 - journal_script.py     the journal as a Python script
 - rewind.py             returning to an earlier state by replaying the journal

@@ -13,8 +13,8 @@ from ds101.errors import ClosedError, Ds101Error
 from ds101.event import Event, Events
 from ds101.live.script import Script, first_line, next_tick
 from ds101.live.source import FAULT_METHODS
-from ds101.simulation.engine import SimulatedEngine
 from ds101.simulation.journal_script import JournalScript
+from ds101.simulation.replayable_engine import ReplayableEngine
 from ds101.simulation.rewind import Checkpoint, Replay
 from ds101.units import Seconds
 from ds101.world import World
@@ -29,7 +29,7 @@ class SimulationSource:
 
     methods: tuple[str, ...] = (*FAULT_METHODS, "intercept")
 
-    def __init__(self, world: World, engine: SimulatedEngine, factory: partial[Any]) -> None:
+    def __init__(self, world: World, engine: ReplayableEngine, factory: partial[Any]) -> None:
         self.world, self.factory, self._engine = world, factory, engine
         self.lock = engine.lock
         with self.lock:

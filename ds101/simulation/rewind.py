@@ -13,9 +13,9 @@ from math import inf
 from typing import Any, NamedTuple
 
 from ds101.errors import Ds101Error, Mistake
-from ds101.simulation.engine import SimulatedEngine
 from ds101.simulation.event_buffer import Entry
 from ds101.simulation.journal import MAX_INPUTS, Input, Position, Request
+from ds101.simulation.replayable_engine import ReplayableEngine
 from ds101.world.client import Client, PendingCall
 
 NOT_DETERMINISTIC = (
@@ -35,7 +35,7 @@ class Checkpoint(NamedTuple):
     events: Sequence[Entry]
 
     @classmethod
-    def of(cls, engine: SimulatedEngine) -> Checkpoint:
+    def of(cls, engine: ReplayableEngine) -> Checkpoint:
         """Return a checkpoint of the engine's current state."""
         journal, record = engine.journal, engine.record
         return cls(tuple(journal.inputs), engine.position(), journal.end is None, record.cut, tuple(record.entries))
@@ -44,7 +44,7 @@ class Checkpoint(NamedTuple):
 class Replay:
     """A replay of the inputs of a checkpoint on `engine`, which must be new."""
 
-    def __init__(self, engine: SimulatedEngine, checkpoint: Checkpoint) -> None:
+    def __init__(self, engine: ReplayableEngine, checkpoint: Checkpoint) -> None:
         self._engine, self._checkpoint = engine, checkpoint
         engine.journal.replaying = True
         self._calls: dict[PendingCall, PendingCall] = {}  # The replayed counterpart of each original call.
@@ -114,7 +114,7 @@ class Replay:
             else:
                 self._calls[original] = client.start(request.node, request.as_sent())
 
-    def replace(self, engine: SimulatedEngine) -> None:
+    def replace(self, engine: ReplayableEngine) -> None:
         """Give the replayed state to `engine`, and bring the calls that its user still holds up to date."""
         for call in _calls_in(engine.journal.inputs) - self._calls.keys():
             call.discard()

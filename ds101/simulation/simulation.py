@@ -25,13 +25,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from math import inf
 from typing import TYPE_CHECKING, Any
 
 from ds101.errors import Mistake
 from ds101.model.arguments import check_function, check_seconds
 from ds101.model.node import Node
-from ds101.simulation.engine import SimulatedEngine
+from ds101.simulation.replayable_engine import ReplayableEngine
+from ds101.simulation.storm_limits import StormLimits
 from ds101.units import Seconds
 from ds101.world import World
 from ds101.world.effects import interval
@@ -86,13 +86,11 @@ class Simulation(World):
         self.seed = seed
         classes = classes_by_name(nodes, n, MAX_NODES, "simulation")
         self._recreate: partial[Any] = partial(Simulation, classes, seed=seed, latency=latency, watch=watch)
-        self._simulated = SimulatedEngine(classes, seed, interval(latency), trace_limit)
-        self._engine = self._simulated
-        self._watched = self._simulated.network.watched = watched_names(watch, classes.values())
-        self._simulated.max_events = inf if most_events is None else most_events
-        if most_events is not None:
-            self._simulated.queue.max_zero_delay_actions = most_events
-        self._simulated.max_bytes = inf if most_bytes is None else most_bytes
+        latency_range = interval(latency)
+        self._watched = watched_names(watch, classes.values())
+        limits = StormLimits(most_events, most_bytes)
+        self._simulated = ReplayableEngine(classes, seed, latency_range, trace_limit, self._watched, limits)
+        self._engine = self._simulated  # `World` knows this object only as an `Engine`.
         self._simulated.start()
         self._engine.check()
 
@@ -198,3 +196,8 @@ class Simulation(World):
         """
         self._condition(node)
         self._simulated.release_timers(node)
+
+
+def engine_of(simulation: Simulation) -> ReplayableEngine:
+    """Return a simulation's engine. This is for other packages of ds101, and is not part of the public API."""
+    return simulation._simulated

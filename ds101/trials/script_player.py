@@ -18,6 +18,7 @@ from ds101.errors import NodeError
 from ds101.simulation import Simulation
 from ds101.simulation.crash_probe import CrashProbe, CrashSite
 from ds101.simulation.envelope import Envelope, SendListener
+from ds101.simulation.simulation import engine_of
 from ds101.simulation.stale_messages import OldMessage
 from ds101.trials import script as steps
 from ds101.trials.run import Audit
@@ -64,7 +65,7 @@ class ScriptPlayer:
         self.leader = ""
         self.on_send: SendListener = lambda envelope, trigger: None
         self.on_site: CrashProbe = lambda node, site: False
-        self._engine = world._simulated
+        self._engine = engine_of(world)
         self._engine.network.on_send = self._observe_send
         self._recent_calls: list[PendingCall] = []
         self._replied_at: Seconds = -1.0

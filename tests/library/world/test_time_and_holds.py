@@ -52,7 +52,7 @@ class Player(Node):
 
 @pytest.fixture
 def low_limit(monkeypatch):
-    monkeypatch.setattr("ds101.simulation.engine.MAX_ZERO_DELAY_ACTIONS", 500)
+    monkeypatch.setattr("ds101.simulation.storm_limits.MAX_ZERO_DELAY_ACTIONS", 500)
 
 
 @pytest.mark.usefixtures("low_limit")

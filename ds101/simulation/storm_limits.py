@@ -1,0 +1,58 @@
+"""The limits that turn a run without end, such as two nodes that keep replying to each other, into an error."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ds101.errors import MessageStorm, TooMuchSentError
+from ds101.simulation.simulated_network import SimulatedNetwork
+
+MAX_ZERO_DELAY_ACTIONS = 250_000  # The default limit on zero-delay actions at one virtual time.
+
+
+class StormLimits:
+    """The user's limits on the number of events and on the bytes sent. None means that there is no limit."""
+
+    def __init__(self, max_events: int | None, max_bytes: int | None) -> None:
+        self.max_events = max_events
+        self.max_bytes = max_bytes
+        self.are_set = max_events is not None or max_bytes is not None
+
+    def max_zero_delay_actions(self, node_count: int) -> int:
+        """Return the number of actions that may be scheduled without delay while virtual time stands still."""
+        if self.max_events is not None:
+            return self.max_events
+        # A large simulation needs room for two rounds of all-to-all messages.
+        return MAX_ZERO_DELAY_ACTIONS + 2 * node_count**2
+
+    def guard(self, condition: Callable[[], object] | None, network: SimulatedNetwork) -> Callable[[], object]:
+        """Wrap a condition so that it raises an error once a limit is exceeded."""
+
+        def is_met() -> object:
+            if self.max_bytes is not None and network.bytes_sent > self.max_bytes:
+                raise TooMuchSentError(
+                    f"More than {self.max_bytes / 1e6:,.0f} MB had been sent after {network.queue.now:.2f} s. Look for "
+                    "messages that keep growing or that are resent without end."
+                )
+            if self.max_events is not None and network.record.count > self.max_events:
+                if network.queue.undelayed > self.max_events / 4:
+                    raise zero_delay_error(network)
+                raise MessageStorm(
+                    f"More than {self.max_events:,} events had occurred after {network.queue.now:.2f} s, so messages "
+                    "or timers keep multiplying. Look for a handler that replies to a reply."
+                )
+            return condition is not None and condition()
+
+        return is_met
+
+
+def zero_delay_error(network: SimulatedNetwork) -> MessageStorm:
+    """Return the error for a loop without delays, naming the most recent timers and messages."""
+    queue = network.queue
+    recent = network.record.since(network.record.count - 20)
+    looping = sorted({f"{event.type} at {event.node}" for event in recent if event.kind in ("fire", "deliver")})
+    return MessageStorm(
+        f"Virtual time does not advance: at {queue.now:g} s, {queue.undelayed:,} events were scheduled "
+        f"without any delay (most recently {', '.join(looping) or 'actions passed to later()'}). Give the timers "
+        "or the latency a positive delay. If the loop does end, raise the limit with Simulation(most_events=...)."
+    )
