@@ -19,7 +19,7 @@ class StormLimits:
         self.are_set = max_events is not None or max_bytes is not None
 
     def max_zero_delay_actions(self, node_count: int) -> int:
-        """Return the number of actions that may be scheduled without delay while virtual time stands still."""
+        """Return the number of actions that may be scheduled without delay before virtual time must advance."""
         if self.max_events is not None:
             return self.max_events
         # A large simulation needs room for two rounds of all-to-all messages.
