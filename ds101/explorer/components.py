@@ -4,9 +4,11 @@ A *component* is a node or a client, and owns one field of the packed state (spa
 what an event does in terms of ids: "local state 1 becomes local state 2, and message 5 is sent." This module translates
 such an outcome into a *move*, which says the same in terms of the packed int:
 
-    delta = (2 - 1) << shift        # `shift` is the offset of the component's field.
-    mask = the bit of message 5
-    successor = (state + delta) | mask
+```text
+delta = (2 - 1) << shift        # `shift` is the offset of the component's field.
+mask = the bit of message 5
+successor = (state + delta) | mask
+```
 
 A move mentions no other component's field, so it is built once and applies to every state in which the component has
 that local state and the event is possible. Unpacking the state, replacing an id and packing it again would give the

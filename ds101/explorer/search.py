@@ -10,11 +10,13 @@ state is therefore as few steps from the start as any bad state can be.
 One dict, `seen`, does two jobs. Its keys keep the search from expanding a state twice, although many interleavings lead
 to it. Its values record the *parent* from which each state was first reached:
 
-    level 0      A          seen = {A: None, B: A, C: A, D: B, E: C}
-                / \
-    level 1    B   C        D is a successor of both B and C, but B found it first.
-                \ / \
-    level 2      D   E      If D violates an invariant, its parents give the counterexample A, B, D.
+```text
+level 0      A          seen = {A: None, B: A, C: A, D: B, E: C}
+            / \
+level 1    B   C        D is a successor of both B and C, but B found it first.
+            \ / \
+level 2      D   E      If D violates an invariant, its parents give the counterexample A, B, D.
+```
 
 The steps themselves are not stored. Only a few paths are ever reported, so the steps along those are recovered
 afterward, by asking the space which step leads from each state to the next.
