@@ -84,7 +84,7 @@ class Commands:
 
     def _do_faults(self, number: int, data: bytes) -> None:
         process, faults = self._process, decode_faults(data)
-        process.network.hold({name: fault for name, fault in faults.items() if not isinstance(fault, CrashPoint)})
+        process.network.set_faults({name: fault for name, fault in faults.items() if not isinstance(fault, CrashPoint)})
         process.outbound.release()
         points = {name: fault for name, fault in faults.items() if isinstance(fault, CrashPoint)}
         process.crash_points = {name: point for name, point in points.items() if point.node == process.id}

@@ -162,7 +162,7 @@ class ClusterController(ClusterState):
 
     async def _apply_faults(self) -> None:
         """Send the active faults to every node, and wait until the running nodes have applied them."""
-        self.clients.network.hold(self.active_faults)
+        self.clients.network.set_faults(self.active_faults)
         self.clients.outbound.release()
         encoded = msgspec.msgpack.encode(self.active_faults)
         await self.members.broadcast(list(self.members.by_id.values()), "faults", encoded)

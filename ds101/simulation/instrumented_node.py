@@ -20,7 +20,6 @@ from ds101.simulation.crash_probe import CrashSite, crash_probe
 from ds101.simulation.node_network import NodeNetwork
 from ds101.simulation.simulated_node import SimulatedNode
 from ds101.world.effects import OutgoingMessage
-from ds101.world.handler_run import Killed
 from ds101.world.state_changes import Names, Watcher, format_changes
 from ds101.world.step_observer import run_observed, step_observer
 
@@ -56,6 +55,8 @@ class InstrumentedNode(SimulatedNode):
         self._last_effect = ""
         if self._observer is not None:
             handler = partial(run_observed, self._observer, f"e{self.cause}", self.node, handler)
+        if self._probe is not None:
+            handler = partial(self.call_killable, handler)
 
         survived = super()._run(event, handler, *arguments)
 
@@ -81,7 +82,7 @@ class InstrumentedNode(SimulatedNode):
         """Raise `Killed` if the probe wants a crash between the previous effect and this one."""
         # A site is named after the effects on both sides, so we can ask only when the second one is about to happen.
         if self._last_effect and self._should_crash_before(effect):
-            raise Killed(f", after {self._last_effect}")
+            self.kill(f", after {self._last_effect}")
         self._last_effect = effect
 
     def _should_crash_before(self, effect: str) -> bool:
@@ -91,4 +92,4 @@ class InstrumentedNode(SimulatedNode):
     def _record_changes(self) -> None:
         changes = self._watcher.changes(attributes_of(self.node), self._watched)
         if changes:
-            self.record("change", self.cause, body=msgspec.json.encode(changes), detail=format_changes(changes))
+            self.add_to_trace("change", self.cause, body=msgspec.json.encode(changes), detail=format_changes(changes))

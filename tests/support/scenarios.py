@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -39,6 +40,23 @@ class Bank(Node):
         self.total += request.euros
         self.storage["total"] = self.total
         self.send(client, Moved(self.total))
+
+
+class StubbornBank(Bank):
+    """A node that tries to outlive its crash, by catching it and then storing and sending more."""
+
+    @on(Move)
+    def move(self, request: Move, client: str) -> None:
+        with suppress(BaseException):
+            try:
+                self.storage["total"] = 1
+                self.storage["total"] = 2
+            finally:
+                self.storage["total"] = 3
+        with suppress(BaseException):
+            self.storage["total"] = 4
+        if request.euros:
+            self.send(client, Moved(4))
 
 
 class Note(Message):
@@ -256,6 +274,19 @@ def a_crash_happens_at_its_crash_point(world: World) -> Any:
     return outcomes
 
 
+def a_handler_that_catches_its_crash_stores_and_sends_nothing_more(world: World) -> Any:
+    outcomes = []
+    for euros in (0, 10):  # The handler replies only to the second request.
+        world.crash("n1", during=Move, effects=1)
+        pending = world.start("n1", Move(euros))
+        world.wait_until(lambda: world.condition("n1") == "crashed")
+        reply = attempt(partial(pending.result, SHORT_TIMEOUT))
+        world.restart("n1")
+        outcomes.append((isinstance(reply, Moved), world.state("n1")["total"]))
+    assert outcomes == [(False, 1), (False, 1)]
+    return outcomes
+
+
 def links_keep_their_order_under_jitter(world: World) -> Any:
     world.link("n1", "n2", delay=0.01, jitter=0.02)
     world.call("n1", Tell("n2", 20))
@@ -393,6 +424,7 @@ SCENARIOS: dict[Callable[[World], Any], type[Node]] = {
     a_refused_retry_leaves_the_outcome_of_the_first_attempt_unknown: Bank,
     a_lost_reply_makes_a_retry_a_second_transfer: Bank,
     a_crash_happens_at_its_crash_point: Bank,
+    a_handler_that_catches_its_crash_stores_and_sends_nothing_more: StubbornBank,
     links_keep_their_order_under_jitter: Notebook,
     held_messages_arrive_in_order_when_released: Notebook,
     a_duplicating_link_delivers_twice: Notebook,

@@ -88,7 +88,7 @@ def test_the_messages_of_one_handler_are_batched_into_one_write(bench):
 
 
 def test_a_delayed_message_waits_until_it_is_due(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=1.0)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=1.0)})
     bench.send("a")
     bench.at(0.5)
     assert bench.written() == ""
@@ -97,7 +97,7 @@ def test_a_delayed_message_waits_until_it_is_due(bench):
 
 
 def test_messages_that_are_due_together_leave_in_the_order_in_which_they_were_sent(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=1.0)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=1.0)})
     for name in "abcdefgh":
         bench.send(name)
     bench.at(1.0)
@@ -105,17 +105,17 @@ def test_messages_that_are_due_together_leave_in_the_order_in_which_they_were_se
 
 
 def test_a_new_message_does_not_overtake_an_overdue_one(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=1.0)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=1.0)})
     bench.send("a")
-    bench.network.hold({})
+    bench.network.set_faults({})
     bench.at(1.5, lambda: bench.send("b"))
     assert bench.written() == "ab"
 
 
 def test_a_partition_drops_a_delayed_message_only_when_it_is_due(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=1.0)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=1.0)})
     bench.send("a")
-    bench.network.hold({"cut": CUT})
+    bench.network.set_faults({"cut": CUT})
     bench.at(0.5)
     assert bench.drops == []
     bench.at(1.0)
@@ -124,7 +124,7 @@ def test_a_partition_drops_a_delayed_message_only_when_it_is_due(bench):
 
 
 def test_a_delayed_message_is_not_delivered_to_the_receivers_next_incarnation(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=1.0)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=1.0)})
     bench.send("a")
     bench.reconnect()
     bench.at(1.0)
@@ -169,7 +169,7 @@ def test_an_overlong_line_is_rejected_before_it_exhausts_memory(monkeypatch):
 
 
 def test_a_delayed_message_is_not_sent_early(bench):
-    bench.network.hold({"f": Fault("n1", "n2", delay=0.02)})
+    bench.network.set_faults({"f": Fault("n1", "n2", delay=0.02)})
     bench.send("a")
     bench.at(0.0199)
     assert bench.written() == ""
@@ -178,9 +178,9 @@ def test_a_delayed_message_is_not_sent_early(bench):
 
 
 def test_a_message_does_not_overtake_a_delayed_one_when_the_process_is_preempted(bench):
-    bench.network.hold({"slow": Fault("n1", "n2", delay=0.03)})
+    bench.network.set_faults({"slow": Fault("n1", "n2", delay=0.03)})
     bench.send("a")
-    bench.network.hold({})
+    bench.network.set_faults({})
     readings = iter([0.02])  # The process is preempted for 20 ms after it first reads the clock.
     bench.links.now = lambda: next(readings, 0.04)
     bench.send("b")

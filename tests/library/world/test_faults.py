@@ -18,7 +18,7 @@ TOO_FEW_SIDES = 'A partition needs at least two non-empty sides, as in partition
 
 def network_with(*faults, seed=1):
     network = Network(Random(seed))
-    network.hold({f"f{index}": fault for index, fault in enumerate(faults)})
+    network.set_faults({f"f{index}": fault for index, fault in enumerate(faults)})
     return network
 
 
@@ -56,10 +56,10 @@ def test_a_one_way_partition_lets_the_first_side_receive_but_not_send():
 def test_overlapping_partitions_combine_and_end_independently():
     network = network_with(N1_FROM_N2, Partition((("n1",), ("n2", "n3"))))
     assert plans(network, 1) == plans(network, 1, dst="n3") == ["partition"]
-    network.hold({"f0": N1_FROM_N2})
+    network.set_faults({"f0": N1_FROM_N2})
     assert plans(network, 1) == ["partition"]
     assert plans(network, 1, dst="n3") == [(0.0,)]
-    network.hold({})
+    network.set_faults({})
     assert plans(network, 1) == [(0.0,)]
 
 
@@ -89,7 +89,7 @@ def test_a_link_is_clear_unless_a_fault_applies_to_it():
     network = network_with(Link("n1", "n2", loss=0.1, one_way=True), Drop("Ping", "n3", "n1"), N1_FROM_N2)
     clear = {(a, b) for a in ("n1", "n2", "n3") for b in ("n1", "n2", "n3") if network.is_clear(a, b) and a != b}
     assert clear == {("n1", "n3"), ("n2", "n3"), ("n3", "n2")}
-    network.hold({})
+    network.set_faults({})
     assert network.is_clear("n1", "n2")
 
 
@@ -166,7 +166,7 @@ def test_delay_keeps_the_order_of_a_clients_calls_too():
 def test_a_message_sent_after_a_delay_ends_does_not_overtake_delayed_ones():
     network = network_with(Link("n1", "n2", delay=1.0))
     assert network.plan("n1", "n2", "Ping", 100, 0.0) == (1.0,)
-    network.hold({})
+    network.set_faults({})
     assert network.plan("n1", "n2", "Ping", 100, 0.5) == (1.0,)
     assert not network.is_clear("n1", "n2")
     assert network.plan("n1", "n2", "Ping", 100, 1.5) == (1.5,)
@@ -178,7 +178,7 @@ def test_the_network_keeps_no_state_for_finished_calls():
     for number in range(100):
         network.plan(f"ada.{number}", "n1", "Ping", 100, number)
         network.plan("n1", f"ada.{number}", "Pong", 100, number)
-    network.hold({})
+    network.set_faults({})
     network.plan("ada.100", "n1", "Ping", 100, 200)
     network.plan("n1", "ada.100", "Pong", 100, 200)
     assert network.is_clear("ada.101", "n1")
@@ -246,7 +246,7 @@ def test_a_drop_keeps_its_count_when_other_faults_change():
     drop = Drop("Ping", "n1", "n2", times=2)
     network = network_with(drop)
     assert plans(network, 1) == ["chosen"]
-    network.hold({"f0": drop, "f1": Link("n1", "n2", delay=0.5)})
+    network.set_faults({"f0": drop, "f1": Link("n1", "n2", delay=0.5)})
     assert plans(network, 2) == ["chosen", (0.5,)]
 
 
@@ -254,7 +254,7 @@ def test_a_drop_does_not_count_messages_that_a_partition_blocks():
     drop = Drop("Ping", "n1", "n2")
     network = network_with(drop, N1_FROM_N2)
     assert plans(network, 3) == ["partition"] * 3
-    network.hold({"f0": drop})
+    network.set_faults({"f0": drop})
     assert plans(network, 2) == ["chosen", (0.0,)]
 
 
