@@ -43,6 +43,7 @@ To learn how it works, read space.py, transitions.py, components.py and search.p
 - fault_state.py, budgets.py    the active partition and the remaining fault budgets
 - message_table.py, networks.py message ids, and the queues of messages in flight
 - clients.py, invocations.py    clients as state machines, and the moves that send their requests
+- initial_states.py             the runs that start every node
 - transitions.py                the outcomes of each event in each local state, including crashes within a handler
 - handler_runner.py             running one handler on a node that is rebuilt from a local state
 - hash_perturbation.py          a `hash()` whose results differ, as they would in another process

@@ -164,3 +164,10 @@ def _next_call_after(steps: Callable[[], Iterable[Call]], replies: Sequence[Any]
         return calls[len(replies)] if len(replies) < len(calls) else None
     except StopIteration:
         return None
+
+
+def check_client_names(classes: Mapping[str, Any], clients: Mapping[str, Any]) -> None:
+    """Raise a `Mistake` if a client's name is not an identifier or belongs to a node."""
+    for name in clients:
+        if name in classes or not isinstance(name, str) or not name.isidentifier():
+            raise Mistake(f"{name!r} is not a valid client name. Use an identifier that no node has, such as c1.")

@@ -17,7 +17,7 @@ from ds101.explorer.fault_state import Environment
 from ds101.explorer.message_table import bits_of
 from ds101.explorer.networks import Inbox, OrderedNetwork, Queues, UnorderedNetwork
 from ds101.explorer.space import Fields, Space, State, StateFeatures
-from ds101.explorer.steps import Move, Step
+from ds101.explorer.steps import Move, Step, cost_id_of
 from ds101.model.node import Node
 
 MAX_PARTITIONED_NODES = 8  # Eight nodes can already be split in 127 ways.
@@ -102,7 +102,7 @@ class DeliverOnceSpace(Space):
         states = []
         for move in self._enabled(fields):
             if move.cost < 0:
-                self.note_failure(fields[-1], move)
+                self.note_failure(fields[-1], move.cost, move.step)
             else:
                 paid = self.environments.pay(fields[-1], move.cost) if move.cost else 0
                 if paid is not None:
@@ -111,7 +111,7 @@ class DeliverOnceSpace(Space):
 
     def moves(self, state: State, fields: Fields, position: int | None = None) -> Iterator[tuple[Step, State]]:
         for move in self._enabled(fields, position):
-            paid = self.environments.pay(fields[-1], move.cost if move.cost >= 0 else -1 - move.cost)
+            paid = self.environments.pay(fields[-1], cost_id_of(move.cost))
             if paid is not None:
                 yield move.step, (state if move.step.error else self._after(state + paid, fields, move))
         if position in (None, -1):

@@ -9,6 +9,7 @@ from typing import Any
 from ds101.errors import CrashKind
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.evidence import Evidence, evidence_of
+from ds101.explorer.initial_states import initial_runs
 from ds101.explorer.limits import Limits, state_limit_reason
 from ds101.explorer.liveness import Lasso, Liveness
 from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
@@ -69,7 +70,7 @@ class SearchDriver:
         if self.schedule is not None:
             state, schedule = self.config.start_state(self.space, self.schedule)
             return {state: schedule}
-        runs = self.space.initial_runs()
+        runs = initial_runs(self.space)
         return {run[-1][2] if run else self.space.blank(): format_schedule(self.space, run) for run in runs}
 
     def run(self) -> Exploration:

@@ -1,21 +1,35 @@
-"""The state space for the "set" network, in which each message that was ever sent is one bit of the state.
+"""The steps of the default network, on which a message can arrive late, more than once or never.
 
-Delivering a message does not remove it, which models arbitrary loss, duplication and reordering with the fewest states.
-Partitions are a special case of loss. A crash discards the messages sent to that incarnation of the node, so a search
-with crashes keeps a second bit per message if a predicate reads the messages ever sent.
+A state is one int (space.py). It has a field with the id of each node's local state, and a bit for each message in
+flight. Sending a message sets its bit, and delivering it leaves the bit set. That one rule models three faults:
+
+```text
+duplication   The bit is still set, so the search can deliver the message again.
+reordering    Bits have no order, so any message in flight can be the next to arrive.
+loss          Nothing forces a delivery, so some runs never make it. A partition is a special case of this.
+```
+
+The alternative is to remove a message on delivery, and to add steps that drop and copy messages. States would then also
+differ in which messages remain, which makes many more of them. deliver_once_space.py pays that price for protocols
+that rely on a better network.
+
+Only a crash clears bits. It discards the messages to the crashed node, and those sent while the node is down are lost
+at once. Here, a component's `inbox` is the mask of the bits of all messages that are addressed to it.
+
+`moves` is the plain version of stepping a state: list the enabled moves, and apply each one. Read it first.
+`successors` reaches the same states from cached groups of moves, because the search spends most of its time there.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from itertools import chain
 from typing import Any
 
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.components import Component, Flat
 from ds101.explorer.message_table import bits_of
 from ds101.explorer.space import Fields, Space, State, StateFeatures
-from ds101.explorer.steps import Move, Step
+from ds101.explorer.steps import Move, Step, cost_id_of
 from ds101.model.node import Node
 
 
@@ -31,97 +45,64 @@ class DuplicatingNetworkSpace(Space):
         crashing: bool,
     ) -> None:
         super().__init__(classes, clients, budgets, features, crashing=crashing, order_matters=False, more_fields=0)
-        self.records = features.sent and self.crashing
-        self._stride = 2 if self.records else 1
+        # A crash clears in-flight bits, so remembering what was ever sent then takes a second bit. See `sent_bit`.
+        self._has_sent_bits = features.sent and self.crashing
+        self._bits_per_message = 1
+        if self._has_sent_bits:
+            self._bits_per_message = 2
 
-    def successors(self, state: State, fields: Fields) -> list[State]:
-        """Return the successors of a state.
-
-        This is the hot loop of the search, so it reads the tables directly and applies most moves as a plain addition.
-        Iterating over `Move` objects and their costs took twice as long.
-        """
-        states: list[State] = []
-        add = states.append
-        envelopes = len(self.messages.envelopes)
-        receivable = -1  # All bits are set, because a message is lost at once only if its receiver is down.
-        if self.crashing:
-            receivable = self._receivable(fields)
-        payments = self.environments.payments[fields[-1]]
-        for component, local in zip(self.components, fields):  # noqa: B905  # The row also has the environment.
-            # Both lookups almost always hit their cache, and then need no call to a Python function.
-            enabled = component.enabled.get(local) or component.enabled_in(local)
-            flat = enabled.flat.get(state & enabled.relevant) or self._flat(component, local, state)
-            silent, sending, sent, others = flat
-            if sent and self.features.sent:
-                self.activity.resent |= state & sent
-            for delta in silent:
-                add(state + delta)
-            if receivable == -1:
-                for delta, mask in sending:
-                    add((state + delta) | mask)
-            else:
-                for delta, mask in sending:  # A node that restarts can already send to itself.
-                    add((state + delta) | (mask & (receivable | component.inbox)))
-            for move in others:
-                cost = move[0]
-                if cost < 0:
-                    self.note_failure(fields[-1], move)
-                elif cost not in payments or payments[cost] is not None:
-                    self._add_after(states, state, fields, move, receivable)
-        if self.client_components:
-            for move in self.invocations.enabled(fields):
-                self._add_after(states, state, fields, move, receivable)
-        if self.crashing and envelopes != len(self.messages.envelopes):
-            return self.successors(state, fields)  # A new message appeared, which the mask above did not cover.
-        return states
+    # Stepping a state, the plain way
 
     def moves(self, state: State, fields: Fields, position: int | None = None) -> Iterator[tuple[Step, State]]:
-        components = [component for component in self.components if position in (None, component.position)]
-        enabled = [self._enabled(component, fields[component.position], state) for component in components]
+        moves: list[Move] = []
+        for component in self.components:
+            if position in (None, component.position):
+                moves += self._enabled_moves(component, fields[component.position], state)
+        # Finding moves can discover new messages, so the mask has to be computed afterward.
         receivable = self._receivable(fields)
-        for move in (*chain(*enabled), *self.invocations.enabled(fields)):
+        moves += self.invocations.enabled(fields)  # These are the calls that clients can begin.
+
+        for move in moves:
             if position not in (None, move.step.position):
                 continue
-            states: list[State] = []
-            self._add_after(states, state, fields, move, receivable)
-            for after in states:
-                yield move.step, state if move.step.error else after
+            after = self._apply(move, state, fields, receivable)
+            if after is None:
+                continue
+            if move.step.error:
+                yield move.step, state
+            else:
+                yield move.step, after
 
-    def _add_after(self, states: list[State], state: State, fields: Fields, move: Move, receivable: int) -> None:
-        """Append the state after a move to the list, if the budgets allow the move."""
-        paid = self.environments.pay(fields[-1], move.cost if move.cost >= 0 else -1 - move.cost)
-        if paid is not None:
-            self.activity.resent |= state & move.mask
-            own_inbox = self.components[move.step.position].inbox
-            after = (state + move.delta + paid) | (move.mask & (receivable | own_inbox))
-            states.append(after & ~own_inbox if move.clears else after)
-
-    def _enabled(self, component: Component, local: int, state: State) -> list[Move]:
-        """Return all moves of one node or client."""
+    def _enabled_moves(self, component: Component, local: int, state: State) -> list[Move]:
+        """Return the moves of one node or client: those that need no message, and then the deliveries."""
         enabled = component.enabled_in(local)
-        moves = [*enabled.spontaneous]
+        moves = list(enabled.spontaneous)
+        # `relevant` has the bits of the messages that may have an effect in this local state.
         for bit in bits_of(state & enabled.relevant):
             reactions = component.on_message(local, self.envelope_of_bit(bit))
             moves += reactions
             if not reactions:
+                # The message is ignored here, so states that differ only in its bit can share a cache entry.
                 enabled.relevant &= ~(1 << bit)
         return moves
 
-    def _flat(self, component: Component, local: int, state: State) -> Flat:
-        """Compute and cache a component's grouped moves for its local state and the messages sent to it."""
-        moves, enabled = self._enabled(component, local, state), component.enabled[local]
-        silent, sending, others = [], [], []
-        sent = 0
-        for move in moves:
-            if move.cost != 0 or move.clears:
-                others.append(move)
-            elif move.mask:
-                sending.append((move.delta, move.mask))
-                sent |= move.mask
-            else:
-                silent.append(move.delta)
-        flat = enabled.flat[state & enabled.relevant] = (silent, sending, sent, others)
-        return flat
+    def _apply(self, move: Move, state: State, fields: Fields, receivable: int) -> State | None:
+        """Return the state after a move, or None if the remaining budgets cannot pay for it."""
+        cost_id = move.cost
+        if cost_id < 0:  # Only a failing move needs decoding, so the others save a call.
+            cost_id = cost_id_of(move.cost)
+        environment_delta = self.environments.pay(fields[-1], cost_id)
+        if environment_delta is None:
+            return None
+        self.activity.resent |= state & move.mask  # A bit that is already set means that a message is sent again.
+
+        # A node that restarts is down before the move, but it can already send to itself.
+        own_inbox = self.components[move.step.position].inbox
+        sent = move.mask & (receivable | own_inbox)
+        after = (state + move.delta + environment_delta) | sent
+        if move.clears:  # The node crashes.
+            after &= ~own_inbox
+        return after
 
     def _receivable(self, fields: Fields) -> int:
         """Return the mask of the bits that a send may set, which excludes the inboxes of crashed nodes."""
@@ -131,20 +112,103 @@ class DuplicatingNetworkSpace(Space):
                 lost |= component.inbox
         return ~lost
 
+    # Stepping a state, the fast way
+
+    def successors(self, state: State, fields: Fields) -> list[State]:
+        """Return the successors of a state.
+
+        This is the hot loop of the search. Most moves use no budget, so it applies them without calling `_apply`.
+        """
+        states: list[State] = []
+        add = states.append
+        known_envelopes = len(self.messages.envelopes)
+        receivable = -1  # All bits are set, because a message is lost at once only if its receiver is down.
+        if self.crashing:
+            receivable = self._receivable(fields)
+        payments = self.environments.payments[fields[-1]]  # The cache of `pay`. None marks an unaffordable cost.
+
+        for component, local in zip(self.components, fields):  # noqa: B905  # The row also has the environment.
+            # The moves depend only on the local state and on the relevant messages in flight, so those are the keys.
+            # Both lookups almost always hit their cache, and then need no call to a Python function.
+            enabled = component.enabled.get(local) or component.enabled_in(local)
+            groups = enabled.flat.get(state & enabled.relevant) or self._group_moves(component, local, state)
+            silent, sending, all_sent, others = groups
+            if all_sent and self.features.sent:
+                self.activity.resent |= state & all_sent
+
+            # These moves change only the local state.
+            for delta in silent:
+                add(state + delta)
+
+            # These also send messages. The first loop is the second one for the usual case that no node is down.
+            if receivable == -1:
+                for delta, mask in sending:
+                    add((state + delta) | mask)
+            else:
+                for delta, mask in sending:
+                    add((state + delta) | (mask & (receivable | component.inbox)))
+
+            # The rest fail, use a budget or crash the node.
+            for move in others:
+                cost = move.cost
+                if cost < 0:  # A negative cost marks a move whose handler fails.
+                    self.note_failure(fields[-1], cost, move.step)
+                elif cost not in payments or payments[cost] is not None:
+                    after = self._apply(move, state, fields, receivable)
+                    if after is not None:
+                        add(after)
+
+        if self.client_components:
+            for move in self.invocations.enabled(fields):
+                after = self._apply(move, state, fields, receivable)
+                if after is not None:
+                    add(after)
+
+        if self.crashing and known_envelopes != len(self.messages.envelopes):
+            # A handler sent a new message, which `receivable` did not cover. The second pass finds its moves cached.
+            return self.successors(state, fields)
+        return states
+
+    def _group_moves(self, component: Component, local: int, state: State) -> Flat:
+        """Sort a component's enabled moves into the groups that `successors` applies, and cache the result."""
+        silent = []
+        sending = []
+        others = []
+        all_sent = 0
+        for move in self._enabled_moves(component, local, state):
+            if move.cost != 0 or move.clears:
+                others.append(move)
+            elif move.mask:
+                sending.append((move.delta, move.mask))
+                all_sent |= move.mask
+            else:
+                silent.append(move.delta)
+        groups = (silent, sending, all_sent, others)
+        enabled = component.enabled[local]
+        enabled.flat[state & enabled.relevant] = groups
+        return groups
+
+    # Where the bits of each message are
+
     def mask_of(self, sends: tuple[int, ...]) -> int:
         mask = 0
         for envelope in sends:
-            bit = 1 << (self.message_shift + self._stride * envelope)
-            recorded = bit << 1 if self.records else 0
-            self.components[self.messages.receivers[envelope]].register_message(bit, recorded)
-            mask |= bit | recorded
+            in_flight = 1 << (self.message_shift + self._bits_per_message * envelope)
+            ever_sent = 0
+            if self._has_sent_bits:
+                ever_sent = in_flight << 1
+            # This adds the bit to the receiver's `inbox`, which is how the receiver learns to look for the message.
+            receiver = self.components[self.messages.receivers[envelope]]
+            receiver.register_message(in_flight, ever_sent)
+            mask |= in_flight | ever_sent
         return mask
 
     def sent_bit(self, envelope: int) -> int:
-        return self.message_shift + self._stride * envelope + self._stride - 1
+        # This is the last of the message's bits, whether it has one or two.
+        return self.message_shift + self._bits_per_message * (envelope + 1) - 1
 
     def envelope_of_bit(self, bit: int) -> int:
-        return (bit - self.message_shift) // self._stride
+        return (bit - self.message_shift) // self._bits_per_message
 
     def in_flight(self, state: State, position: int) -> list[int]:
         return [self.envelope_of_bit(bit) for bit in bits_of(state & self.components[position].inbox)]

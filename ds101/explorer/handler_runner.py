@@ -45,9 +45,9 @@ StoredValues = tuple[tuple[str, CanonicalValue], ...]  # The keys and values in 
 
 
 class Run(NamedTuple):
-    """One run of a handler: its recorded effects (`scene`), the resulting attributes, and any exception raised."""
+    """One run of a handler: its recorded effects (`context`), the resulting attributes, and any exception raised."""
 
-    scene: RecordingContext
+    scene: RecordingContext  # Read this as `context`. The constructor keeps the name from earlier releases.
     attributes: CanonicalValue
     raised: BaseException | None
 
@@ -56,7 +56,7 @@ class Run(NamedTuple):
         """The facts about the exception that crashed the node, if there was one."""
         if self.raised is None:
             return None
-        crash = crash_of(self.scene.id, self.raised)
+        crash = crash_of(self.context.id, self.raised)
         return replace(crash, message=without_addresses(crash.message))
 
     @property
@@ -66,6 +66,11 @@ class Run(NamedTuple):
         if crash is None:
             return ""
         return describe_crash(crash)
+
+    @property
+    def context(self) -> RecordingContext:
+        """The context in which the handler ran, which holds its recorded effects."""
+        return self.scene
 
 
 class Branch(NamedTuple):
@@ -157,7 +162,7 @@ class HandlerRunner:
                     self.needs_clock_or_draw = isinstance(reason, ClockOrDrawError)
                 self.note_unsupported(str(reason))
                 continue
-            option_counts = run.scene.options
+            option_counts = run.context.options
             choices = script + (0,) * (len(option_counts) - len(script))
             # The scripts are pushed in reverse, so that the stack returns them in ascending order.
             for index in reversed(range(len(script), len(choices))):
@@ -236,13 +241,15 @@ class HandlerRunner:
 
     # Storage
 
-    def tree_of(self, data: bytes) -> CanonicalValue:
+    def canonical_form(self, data: bytes) -> CanonicalValue:
         """Return the canonical form of a pickled value."""
         tree = self._unpickled.get(data)
         if tree is None:
             tree = self.codec.encode(cloudpickle.loads(data))
             self._unpickled[data] = tree
         return tree
+
+    tree_of = canonical_form  # An alias for the name in earlier releases.
 
     def _pickles(self, storage: StoredValues, perturbed: bool, reordering: Reordering | None) -> dict[str, bytes]:
         if reordering:

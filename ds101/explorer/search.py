@@ -136,6 +136,8 @@ class Search:
                     return
                 self._begin_next_level()
 
+        # A state enters `seen` a level before it is checked. The state limit promises that all states found are
+        # checked, so the rest are checked now. A limit on time or memory alone leaves them unchecked, to stop promptly.
         if self.stopped and len(self.seen) >= states:
             self._check_frontier()
 
@@ -285,7 +287,6 @@ class Search:
 
     def _check_frontier(self) -> None:
         """Check the *frontier*, the states that were found but not yet visited, without expanding them."""
-        # The report counts every state in `seen`, so none of them may go unchecked.
         pruned_before = self.pruned
         undecided_before = self.undecided
         for state in self.level[self._cursor :] + self._next_level:

@@ -53,3 +53,10 @@ class Move(NamedTuple):
     clears: bool
     sends: tuple[int, ...]
     step: Step
+
+
+def cost_id_of(cost: int) -> int:
+    """Return the id in a move's `cost`, whether or not the move fails."""
+    if cost < 0:
+        return -1 - cost
+    return cost

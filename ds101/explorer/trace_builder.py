@@ -108,8 +108,8 @@ class _TraceBuilder:
         count, name = 0, self.space.names[step.position]
         assert step.event is not None
         event_name = self.space.tables[step.position].words_for(step.event)
-        local_effects = [effect for effect in run.scene.effects if not isinstance(effect, OutgoingMessage)]
-        for effect in (*local_effects, *(run.scene.sends() if run.raised is None else ())):
+        local_effects = [effect for effect in run.context.effects if not isinstance(effect, OutgoingMessage)]
+        for effect in (*local_effects, *(run.context.sends() if run.raised is None else ())):
             if step.point is not None and count == step.point:
                 break
             count += self._effect(step.position, trigger, effect, fields)

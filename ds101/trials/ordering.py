@@ -18,6 +18,7 @@ from ds101.checks.result import CheckResult
 from ds101.explorer import replay
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
+from ds101.explorer.initial_states import initial_runs
 from ds101.explorer.schedule import PathStep, format_schedule
 from ds101.explorer.space import Space, StateFeatures
 from ds101.explorer.steps import Step
@@ -158,7 +159,7 @@ class _SchedulePlayer:
 
     def _play(self, steps: Sequence[StepPattern]) -> tuple[list[StepPattern], list[PathStep]]:
         space = self._space
-        taken = [start for starts in space.initial_runs()[:1] for start in starts]
+        taken = [start for starts in initial_runs(space)[:1] for start in starts]
         if not taken:  # A node reads the clock in `start`, and an interleaving has no clock.
             return [], []
         kept, state = [], taken[-1][2]

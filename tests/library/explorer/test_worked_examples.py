@@ -3,6 +3,7 @@
 from ds101 import Message, Node, on
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
+from ds101.explorer.initial_states import initial_runs
 from ds101.explorer.space import StateFeatures
 from ds101.explorer.transitions import START
 
@@ -45,7 +46,7 @@ class Voter(Node):
 
 def test_delivering_a_ping_changes_one_field_and_sets_one_message_bit():
     space = DuplicatingNetworkSpace({"n1": Pinger, "n2": Ponger}, {}, Budgets(), StateFeatures(), crashing=False)
-    [run] = space.initial_runs()
+    [run] = initial_runs(space)
     _, _, before = run[-1]
     assert before == 0x1_0000_0000_0000_0001_0000_0001
 
