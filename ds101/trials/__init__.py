@@ -5,6 +5,7 @@ faults, usually generated from a seed. A *counterexample* is a run that violates
 that the search could find.
 
 - trial.py          `Trial`, which specifies the nodes, workload and faults
+- workload.py       the kinds of call in a workload, including one that retries at each node in turn
 - run.py            `Run`, the result of a trial
 - system.py         `System`, which declares the nodes, operations and faults from which trials are generated
 - generator.py      `TrialGenerator` and `FullTrials`, which generate trials for a simulation and for real processes

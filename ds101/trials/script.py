@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from ds101.errors import Mistake
 from ds101.model.messages import TypeRegistry, encode
+from ds101.trials.workload import is_reply
 from ds101.units import Seconds
 
 LATEST = -1
@@ -102,15 +103,17 @@ class AwaitLeader(_Step, frozen=True):
     types: tuple[str, ...]
 
 
-class Insist(_Step, frozen=True):
+class Insist(_Step, frozen=True, omit_defaults=True):
     """End all faults within a majority, and retry these clients' requests there until they have replies.
 
-    The script ends if `seconds` pass without a reply. No other step judges availability.
+    The script ends if `seconds` pass without a reply. No other step judges availability. Without `needs_majority`,
+    the step applies to any nodes, and the check has to decide whether they owed a reply.
     """
 
     seconds: Seconds
     nodes: tuple[str, ...]
     clients: tuple[str, ...]
+    needs_majority: bool = True
 
 
 Step = Connect | Timers | Lose | Restart | CrashAt | Redeliver | Send | Wait | AwaitReplies | AwaitLeader | Insist
@@ -145,7 +148,7 @@ class Script:
 
     def is_reply(self, response: object) -> bool:
         """Return whether a response completes its request."""
-        return any(base.__name__ in self.replies for base in type(response).__mro__)
+        return is_reply(response, self.replies)
 
     @property
     def requests(self) -> int:

@@ -23,6 +23,7 @@ from ds101.simulation.stale_messages import OldMessage
 from ds101.trials import script as steps
 from ds101.trials.run import Audit
 from ds101.trials.script import Script, Step
+from ds101.trials.workload import BACKOFF
 from ds101.units import Seconds
 from ds101.world.base import ActiveFault
 from ds101.world.client import PendingCall
@@ -30,7 +31,6 @@ from ds101.world.faults import ANY_NODE, Drop
 
 # An operation that begins at the instant of a reply would count as concurrent with it, which would hide a stale read.
 PAUSE_AFTER_REPLY = 1e-6  # In seconds.
-BACKOFF = 0.05  # A client that insists adds this share of its wait so far to the time between two attempts.
 
 
 @dataclass
@@ -257,7 +257,9 @@ class ScriptPlayer:
     def _insist(self, step: steps.Insist) -> None:
         nodes = tuple(node for node in step.nodes if node in self.world.nodes)
         requests = [self.latest[client] for client in step.clients if client in self.latest]
-        if not requests or 2 * len(nodes) <= len(self.world.nodes):
+        if not requests or not nodes:
+            return
+        if step.needs_majority and 2 * len(nodes) <= len(self.world.nodes):
             return
         began = self.world.now
         if _unanswered(requests):
@@ -272,7 +274,6 @@ class ScriptPlayer:
                 self.audits.append(Audit(nodes, began, self.world.now, unanswered=request.message))
                 return
             self._attempt(request, node)
-            # Clients back off, because a leader that cannot commit would otherwise collect hundreds of retries.
             self._run(self._script.retry_interval + BACKOFF * waited, partial(_is_answered, request))
             if _is_answered(request):
                 progress_at = self.world.now

@@ -11,7 +11,7 @@ from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Protocol, runtime_checkable
+from typing import Any
 
 import msgspec
 
@@ -19,7 +19,6 @@ from ds101.errors import Mistake, NodeError
 from ds101.history import Call
 from ds101.model.attribute_names import AttributeNames, ReportingDict
 from ds101.model.known_names import NODE, KnownNames, deferring_unknown_names
-from ds101.model.messages import TypeRegistry, encode
 from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
 from ds101.simulation import Simulation
@@ -37,6 +36,10 @@ from ds101.trials.run import Settings as Settings
 from ds101.trials.script import Script
 from ds101.trials.script_player import ScriptPlayer
 from ds101.trials.trial_validation import CLIENTS_REMEDY, EVENTS_REMEDY, FaultEventChecker, check_clients, check_latency
+from ds101.trials.workload import AdaptiveRequest as AdaptiveRequest
+from ds101.trials.workload import TimedCall as TimedCall
+from ds101.trials.workload import Workload as Workload
+from ds101.trials.workload import steps_of, workload_as_json, workload_from_json
 from ds101.units import Seconds
 from ds101.world import World
 from ds101.world.faults import Link
@@ -45,28 +48,9 @@ from ds101.world.watchdog import handler_timeout
 
 Classes = type[Node] | Mapping[str, type[Node]]
 Nodes = Classes | Callable[[Settings], Classes]  # A function builds the classes from a trial's settings.
-Workload = tuple[tuple[str, tuple[Call, ...]], ...]  # Each client's name and calls, in order.
 NO_FAULTS = FaultSchedule((), 0.0)
 MAX_EVENTS = 200_000  # A simulated run with more events counts as a message storm.
 ANY_FAULT = "fault"  # The kind of a custom fault type, which any fault that occurs may belong to.
-
-
-@runtime_checkable
-class AdaptiveRequest(Protocol):
-    """A request that depends on its client's earlier replies. The client sends whatever `informed` returns.
-
-    This keeps an adaptive workload a plain value. `earlier` holds the client's previous requests, each with its reply,
-    or with None if no reply arrived.
-    """
-
-    def informed(self, earlier: Sequence[tuple[Any, Any]], /) -> Any: ...
-
-
-@dataclass(frozen=True)
-class TimedCall(Call):
-    """A call that is made no earlier than `at` seconds after the trial began, however fast the earlier calls were."""
-
-    at: Seconds = 0.0
 
 
 @dataclass(frozen=True)
@@ -239,12 +223,12 @@ class Trial:
             probe.attach(world)
             self.faults.begin(world)
             world.later(seconds, lambda: finished.append(True))
-            world.run({name: _steps_of(calls, lambda: now() - began) for name, calls in self.workload})
+            world.run({name: steps_of(calls, world.nodes, lambda: now() - began) for name, calls in self.workload})
             world.wait_until(lambda: finished, timeout=2 * seconds + 1.0)
             probe.disarm()
             if has_ending:
                 world.wait(max(0.0, probe.last_restart - now(), self._remaining_delay(world)) + self.settle)
-                world.run({name: _steps_of(calls, lambda: now() - began) for name, calls in self.audit})
+                world.run({name: steps_of(calls, world.nodes, lambda: now() - began) for name, calls in self.audit})
         except NodeError as error:
             return _unreported_error(world) or error
         return None
@@ -279,9 +263,9 @@ class Trial:
     def line(self) -> str:
         """Encode the whole trial as one line of text, which `trial_from` decodes."""
         content: list[Any] = [self.n, self.seed, self.seconds, self.latency]
-        content += [_as_json(self.workload), self._faults_as_json()]
+        content += [workload_as_json(self.workload), self._faults_as_json()]
         if self.settings or self.settle or self.audit or self.script:
-            content += [self.settings, self.settle, _as_json(self.audit)]
+            content += [self.settings, self.settle, workload_as_json(self.audit)]
         if self.script:
             content.append(self.script.as_json())
         return base64.urlsafe_b64encode(zlib.compress(msgspec.json.encode(content), 9)).decode().rstrip("=")
@@ -341,21 +325,6 @@ def _constants(settings: Any) -> tuple[tuple[str, Any], ...]:
         raise invalid("settings", settings, 'Use a dict of constants, such as {"TIMEOUT": 0.1}.') from None
 
 
-def _as_json(workload: Workload) -> list[Any]:
-    def fields(call: Call) -> list[Any]:
-        timing = [call.timeout, call.after, *([call.at] if isinstance(call, TimedCall) else [])]
-        return [call.node, encode(call.request), *timing]
-
-    return [[name, [fields(call) for call in calls]] for name, calls in workload]
-
-
-def _from_json(workload: list[Any], types: TypeRegistry) -> Workload:
-    def call(node: str, request: Any, *timing: Any) -> Call:
-        return (TimedCall if len(timing) > 2 else Call)(node, types.decode(request), *timing)
-
-    return tuple((name, tuple(call(*fields) for fields in calls)) for name, calls in workload)
-
-
 def _pairs(workload: Workload | Mapping[str, Sequence[Call]]) -> Workload:
     if isinstance(workload, Mapping):
         return tuple((name, _calls(name, steps)) for name, steps in workload.items())
@@ -368,16 +337,6 @@ def _calls(client: str, steps: Any) -> tuple[Call, ...]:
     if not isinstance(steps, Iterable):
         raise invalid(f"workload[{client!r}]", steps, CLIENTS_REMEDY)
     return tuple(steps)
-
-
-def _steps_of(calls: Sequence[Call], elapsed: Callable[[], Seconds]) -> Generator[Call, Any, None]:
-    earlier: list[tuple[Any, Any]] = []
-    for call in calls:
-        is_adaptive = issubclass(type(call.request), AdaptiveRequest)  # Unlike `isinstance`, this is cached.
-        resolved = replace(call, request=call.request.informed(tuple(earlier))) if is_adaptive else call
-        if isinstance(call, TimedCall):
-            resolved = Call(call.node, resolved.request, call.timeout, max(call.after, call.at - elapsed()))
-        earlier.append((resolved.request, (yield resolved)))
 
 
 def trial_from(line: str, nodes: Nodes, default_settings: Settings | None = None) -> Trial:
@@ -405,7 +364,9 @@ def trial_from(line: str, nodes: Nodes, default_settings: Settings | None = None
         trial = replace(trial, settings=settings or tuple((default_settings or {}).items()), settle=settle)
         types = discover_types(*trial.classes(nodes).values())
         script = Script.from_json(scripts[0], types) if scripts else None
-        return replace(trial, workload=_from_json(workload, types), audit=_from_json(audit, types), script=script)
+        return replace(
+            trial, workload=workload_from_json(workload, types), audit=workload_from_json(audit, types), script=script
+        )
     except (ValueError, TypeError, LookupError, zlib.error, msgspec.DecodeError) as error:
         raise Mistake(
             f"{line[:20]!r}... is not a valid trial for these nodes ({error}). Make sure to copy the whole line."

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from random import Random
+from typing import NamedTuple
 
 from ds101.trials.adversary.service import Service
 from ds101.trials.script import Send
@@ -11,9 +12,19 @@ from ds101.trials.script_player import Request, ScriptPlayer
 KEY_COUNTS = (1, 3, 100, 100)  # With many keys, no later write hides the loss of an earlier one.
 RETRY_CHANCES = (0.0, 0.2, 0.4)
 SAME_CLIENT_CHANCE = 0.7
+COMPARE_AND_SET_CHANCE = 0.25
+CLIENT_PREFIX = "c"
 LATEST_KEY_CHANCE = 0.6
 RECENT_REQUESTS = 4
 LATEST_KEYS, OTHER_KEYS = 2, 2  # The numbers of keys that an audit reads.
+
+
+class Write(NamedTuple):
+    """A request that writes a value."""
+
+    request: Request
+    key: str
+    value: str
 
 
 class Clients:
@@ -23,7 +34,7 @@ class Clients:
         self._service, self._random, self._player = service, random, player
         self._key_count = random.choice(KEY_COUNTS)
         self._retry_chance = random.choice(RETRY_CHANCES)
-        self._writes: list[tuple[Request, str]] = []  # Each write is paired with its key.
+        self._writes: list[Write] = []
 
     @property
     def requests(self) -> list[Request]:
@@ -32,7 +43,7 @@ class Clients:
 
     def acknowledged_keys(self) -> list[str]:
         """Return the keys of the acknowledged writes, beginning with the most recent one."""
-        writes = [(request.answered_at, key) for request, key in self._writes if request.answered_at is not None]
+        writes = [(request.answered_at, key) for request, key, _ in self._writes if request.answered_at is not None]
         return list(dict.fromkeys(key for _, key in sorted(writes, reverse=True)))
 
     def send_any(self, node: str, read_chance: float) -> None:
@@ -46,15 +57,29 @@ class Clients:
         else:
             self.write(node)
 
-    def write(self, node: str) -> None:
-        """Send a node a new write."""
+    def write(self, node: str, key: str = "") -> Request:
+        """Send a node a new write, which may be conditional. By default, the keys take turns."""
         client, number = self._next_number()
-        self._write(node, client, number, f"k{len(self._writes) % self._key_count}")
+        key = key or f"k{len(self._writes) % self._key_count}"
+        compare_and_set = self._service.compare_and_set
+        if compare_and_set is None or self._random.random() >= COMPARE_AND_SET_CHANCE:
+            return self._write(node, client, number, key)
+        # The latest value is the likeliest to match. An earlier one matches only if a later write was lost or is late.
+        values = [None, *(write.value for write in self._writes if write.key == key)]
+        expected = self._random.choice((values[-1], values[-1], self._random.choice(values)))
+        value = self._new_value()
+        request = self._send(Send(node, client, number, compare_and_set(client, number, key, expected, value)))
+        self._writes.append(Write(request, key, value))
+        return request
 
-    def _write(self, node: str, client: str, number: int, key: str) -> None:
-        value = f"v{len(self._writes) + 1}"
+    def _write(self, node: str, client: str, number: int, key: str) -> Request:
+        value = self._new_value()
         request = self._send(Send(node, client, number, self._service.write(client, number, key, value)))
-        self._writes.append((request, key))
+        self._writes.append(Write(request, key, value))
+        return request
+
+    def _new_value(self) -> str:
+        return f"v{len(self._writes) + 1}"
 
     def read(self, node: str, key: str) -> Request:
         """Send a node a new read."""
@@ -72,7 +97,7 @@ class Clients:
 
     def overwrite(self, node: str) -> Request | None:
         """Let a new client overwrite an acknowledged write, and return that write. A copy of it must have no effect."""
-        acknowledged = [(request, key) for request, key in self._writes if request.answered_at is not None]
+        acknowledged = [(request, key) for request, key, _ in self._writes if request.answered_at is not None]
         if not acknowledged:
             return None
         # A store that has seen a later request of the same client would recognize the copy by its number alone.
@@ -95,11 +120,13 @@ class Clients:
 
     def _next_number(self) -> tuple[str, int]:
         """Choose a client that is not waiting for a reply, and return it with the number of its next request."""
-        idle = [request for request in self._player.latest.values() if request.answered_at is not None]
+        # A director may have clients of its own, such as an administrator.
+        latest = [request for client, request in self._player.latest.items() if client.startswith(CLIENT_PREFIX)]
+        idle = [request for request in latest if request.answered_at is not None]
         if idle and self._random.random() < SAME_CLIENT_CHANCE:
             previous = self._random.choice(idle)
             return previous.client, previous.number + 1
         return self._new_client(), 1
 
     def _new_client(self) -> str:
-        return f"c{len(self._player.latest) + 1}"
+        return f"{CLIENT_PREFIX}{len(self._player.latest) + 1}"

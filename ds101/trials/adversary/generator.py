@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from random import Random
+from typing import Protocol
 
 from ds101.errors import MessageStorm, Mistake
 from ds101.trials.adversary.director import Director
@@ -19,6 +20,18 @@ from ds101.trials.trial import Trial
 SERVICE_REMEDY = "Pass a function from a random generator to a Service, as in lambda random: Service(...)."
 
 
+class Tactics(Protocol):
+    """The adversary in one trial, such as a `Director`."""
+
+    observed: Knowledge
+
+    def play(self) -> None:
+        """Direct the whole trial."""
+
+
+DirectorFactory = Callable[[Service, Knowledge, Random, ScriptPlayer], Tactics]
+
+
 @dataclass(frozen=True)
 class Adversary:
     """A source of trials for a simulation. Call it with a random generator and an optional multiplier for `count`.
@@ -29,10 +42,12 @@ class Adversary:
     Attributes:
         service: Draws a configuration of the store. It is called for each trial.
         count: The number of trials.
+        director: Creates the tactics of one trial. This is internal, for a lab whose store has more than one group.
     """
 
     service: Callable[[Random], Service]
     count: int
+    director: DirectorFactory = field(default=Director, kw_only=True, repr=False)
 
     def __call__(self, random: Random, size: int = 1) -> Iterator[Trial]:
         """Return an iterator over `size * count` trials. It raises `Mistake` if it draws an invalid service."""
@@ -51,7 +66,7 @@ class Adversary:
                 check_service(service)
             seed = random.randrange(2**31)
             replies = tuple(reply.__name__ for reply in service.replies)
-            director = partial(_direct, service, knowledge, seed)
+            director = partial(_direct, self.director, service, knowledge, seed)
             yield Trial(
                 service.nodes if isinstance(service.nodes, int) else None,
                 seed,
@@ -62,14 +77,14 @@ class Adversary:
             )
 
 
-def _direct(service: Service, knowledge: Knowledge, seed: int, player: ScriptPlayer) -> None:
+def _direct(factory: DirectorFactory, service: Service, knowledge: Knowledge, seed: int, player: ScriptPlayer) -> None:
     if sorted(service.names) != sorted(player.world.nodes):
         declared, running = ", ".join(service.names), ", ".join(player.world.nodes)
         raise Mistake(
             f"The service has the nodes {declared}, but the trial runs {running}. "
             "List every node in `nodes`, and pass a dict with the class of each one."
         )
-    director = Director(service, knowledge, Random(f"{seed}/adversary"), player)
+    director = factory(service, knowledge, Random(f"{seed}/adversary"), player)
     try:
         director.play()
     except MessageStorm:

@@ -14,6 +14,7 @@ from ds101.units import Seconds
 MIN_NODES = 3  # With fewer nodes, a majority excludes nobody.
 MIN_DEADLINE_UNITS = 20  # Several elections in a row can fail.
 NODES_REMEDY = f"Use a number of at least {MIN_NODES}, or a list with that many different names."
+COMPARE_AND_SET_REMEDY = "Use a function, as in lambda client, number, key, expected, value: Cas(...)."
 REPLIES_REMEDY = "Use a list of the message classes that complete a request, such as [Reply]."
 
 
@@ -26,6 +27,8 @@ class Service:
         unit: The longest time for which a node waits before it suspects a peer or retries.
         write: Builds the request that writes a value, from the client, the request's number, the key and the value.
         read: Builds the request that reads a key, from the client, the request's number and the key.
+        compare_and_set: Optionally builds the request that writes a value only if the key has the expected one, from
+            the client, the request's number, the key, the expected value or None, and the new value.
         replies: The types of message that complete a request. After any other response, the client tries again.
         settings: Constants that are stored in the trial and passed to the function that builds the nodes.
         deadline: How long a connected majority may take to reply. It must be at least 20 units.
@@ -35,6 +38,7 @@ class Service:
     unit: Seconds
     write: Callable[[str, int, str, str], Message]
     read: Callable[[str, int, str], Message]
+    compare_and_set: Callable[[str, int, str, str | None, str], Message] | None = None
     replies: Sequence[type[Message]]
     settings: Mapping[str, Any] = field(default_factory=dict)
     deadline: Seconds = 60.0
@@ -68,6 +72,8 @@ def check_service(service: object) -> None:
         )
     check_function("write", service.write, "Use a function, as in lambda client, number, key, value: Put(...).", 4)
     check_function("read", service.read, "Use a function, as in lambda client, number, key: Get(...).", 3)
+    if service.compare_and_set is not None:
+        check_function("compare_and_set", service.compare_and_set, COMPARE_AND_SET_REMEDY, 5)
     check_list("replies", service.replies, type, REPLIES_REMEDY)
     if not service.replies or not all(issubclass(reply, Message) for reply in service.replies):
         raise invalid("replies", service.replies, REPLIES_REMEDY)
