@@ -88,6 +88,7 @@ class StageResult:
         coverage: A description of how much was checked, such as "5 runs (random faults)".
         evidence: What the trials of a simulation exercised, once all of them have passed.
         warning: A mistake in the stage's own definition, which does not affect the verdict.
+        note: The latest remark with which a run held, such as a measurement.
         missed_aim: The sentence for the report if most of the trials did not reach their situation.
         ruled_out: The first run that broke the property only by using a technique that the lab rules out.
     """
@@ -102,10 +103,12 @@ class StageResult:
     warning: str = ""
     missed_aim: str = ""
     ruled_out: Failure | None = None
+    note: str = ""
 
     def record(self, result: CheckResult) -> None:
         """Record a run that did not break the property."""
         if result.verdict is Verdict.HOLDS:
             self.held += 1
+            self.note = result.note or self.note
         else:
             self.unexercised = result.headline

@@ -1,0 +1,54 @@
+"""lab14, a store of your own design: the specification, and the interface that students are given.
+
+System model: a fixed set of nodes that know each other. A node may pause or crash at any moment, even in the middle of
+a handler, and it restarts with its storage. All nodes may crash at once. Messages may be lost, duplicated, reordered
+and delayed without bound, even past a restart, and the network may be partitioned in one or both directions. Timers may
+fire late. Clocks run at the same rate but are not synchronized, and there are no Byzantine faults. A client, including
+the administrator, may give up on a request, and then makes no further ones.
+
+The checks know no protocol. They judge only the clients' history, exceptions and measured costs.
+
+- given.py      the clients' messages and the base class that students import
+- lab.py        the lab's parts and properties
+- stages.py     the nodes and trials of each stage
+- properties/   the graded checks
+- scenarios/    the trials, the benchmarks and the adversary that moves shards
+- harness/      the nodes of a trial, and the notebook's client
+- analysis/     the checks of a history, and the figures of a benchmark
+"""
+
+from typing import TYPE_CHECKING
+
+from ds101.labs.lab14.given import (
+    SHARDS,
+    CompareAndSet,
+    Get,
+    Move,
+    Put,
+    Redirect,
+    Replica,
+    Reply,
+    Request,
+    shard_of,
+)
+from ds101.lazy import lazy_imports
+
+if TYPE_CHECKING:
+    from ds101.labs.lab14.harness.client import ask
+    from ds101.labs.lab14.lab import LAB
+
+__all__ = [
+    "LAB",
+    "SHARDS",
+    "CompareAndSet",
+    "Get",
+    "Move",
+    "Put",
+    "Redirect",
+    "Replica",
+    "Reply",
+    "Request",
+    "ask",
+    "shard_of",
+]
+__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness.client"})

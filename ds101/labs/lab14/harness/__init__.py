@@ -1,0 +1,1 @@
+"""The nodes of a trial, and the notebook's client."""

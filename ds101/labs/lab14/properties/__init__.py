@@ -1,0 +1,1 @@
+"""The graded properties, in one module per task."""

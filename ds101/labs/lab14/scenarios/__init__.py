@@ -1,0 +1,1 @@
+"""The trials, the benchmarks and the adversary that moves shards."""

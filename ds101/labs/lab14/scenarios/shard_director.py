@@ -1,0 +1,318 @@
+"""The adversary for a sharded store.
+
+The library's adversary attacks the replication within one group. This one attacks the handover between two groups,
+whose bugs need a fault or a request during the few milliseconds of a move. A trial is therefore a series of moves of a
+few shards, often there and back. Each move races with requests, is disrupted at a random point, and is followed by
+old requests and old messages. An *audit* then reads a shard through the only groups that it may depend on.
+
+Like the library's adversary, it never looks at a node's attributes or at the fields of its messages. It sends each
+request to all members of a group, so it does not need to know which one leads. The chances are not critical.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from random import Random
+
+from ds101.labs.lab14.analysis.ownership import MoveStatus, responsible_groups
+from ds101.labs.lab14.given import SHARDS, Move, group_of, groups_among, initial_owner, shard_of
+from ds101.labs.lab14.scenarios.model import administrator_of, keys_of
+from ds101.simulation.crash_probe import CrashSite
+from ds101.simulation.envelope import Envelope
+from ds101.trials import Service
+from ds101.trials.adversary.clients import Clients
+from ds101.trials.adversary.crashes import Crashes
+from ds101.trials.adversary.director import MAX_STALLS
+from ds101.trials.adversary.knowledge import Knowledge
+from ds101.trials.adversary.replays import replays_of_every_type
+from ds101.trials.script import AwaitReplies, Connect, Insist, Lose, Restart, Send, Timers, Wait
+from ds101.trials.script_player import Request, ScriptPlayer
+
+ROUND_TRIPS_PER_MOVE = 4  # Each group commits once, and they exchange two messages.
+MAX_ROUNDS = 3  # Outside an audit, a client gives up after asking all members this many times.
+MAX_REPLAYS_PER_NODE = 4
+
+
+class StalledError(Exception):
+    """An audit has found the store unavailable, which ends the trial."""
+
+
+class ShardDirector:
+    """The adversary in one trial. It acts only by giving steps to the player.
+
+    Attributes:
+        observed: What this trial has shown about the nodes.
+    """
+
+    def __init__(self, service: Service, known: Knowledge, random: Random, player: ScriptPlayer) -> None:
+        self.observed = Knowledge(trials=1)
+        self._service = service
+        self._known = known
+        self._random = random
+        self._player = player
+        self._do = player.perform
+        self._nodes = tuple(service.names)
+        self._groups = groups_among(self._nodes)
+        self._unit = service.unit
+        self._round_trip = 2 * service.latency[1]
+        self._clients = Clients(service, random, player)
+        self._crashes = Crashes(service.names, random.choice((0, 0, 2, 3)), random, known, self.observed)
+        self._may_crash = False
+        shards = random.sample(range(SHARDS), random.choice((1, 2, 2, 3)))
+        self._keys = {shard: keys_of(shard)[: random.choice((1, 1, 2))] for shard in shards}
+        self._moves: dict[int, list[Request]] = {shard: [] for shard in shards}
+        self._sent_within_group = Counter[str]()  # By sender, during the current move.
+        self._types_between_groups: dict[str, None] = {}
+        player.on_send = self._observe_send
+        player.on_site = self._crashes_at
+
+    def play(self) -> None:
+        """Direct the whole trial."""
+        shards = list(self._moves)
+        self._do(Wait(self._unit))
+        with suppress(StalledError):
+            for _ in range(self._random.choice((1, 2, 3, 3, 4))):
+                # The first shard moves most often, because many bugs need a shard that returns to a group.
+                self._attack_move(self._random.choice((shards[0], shards[0], *shards)))
+            for shard in shards:
+                self._audit(shard, self._responsible(shard))
+
+    # One move
+
+    def _attack_move(self, shard: int) -> None:
+        if not self._finish_move(shard):
+            return
+        source = self._owner(shard)
+        target = self._next_owner(shard)
+        self._sent_within_group.clear()
+        for _ in range(self._random.choice((1, 1, 2))):
+            self._complete(self._clients.write(self._groups[source][0], self._key(shard)), [source])
+        if self._chance(0.2):
+            self._cut_off(self._groups[target])
+        elif self._chance(0.3) and self._types_between_groups:
+            self._do(Lose((self._random.choice(list(self._types_between_groups)),)))
+        self._may_crash = True
+        move = self._begin_move(shard, target)
+        self._race(shard, source)
+        for _ in range(self._random.choice((0, 1, 1, 2))):
+            self._disrupt(source, target)
+            self._use_meanwhile(shard, source, target)
+        self._may_crash = False
+        self._restart_crashed_nodes()
+        if self._chance(0.3):  # The administrator stops retrying, so the groups must finish the move on their own.
+            self._audit(shard, self._responsible(shard))
+        # This leaves the faults in place if it can, so the next move may begin before the source knows of this one.
+        self._complete(move, [source, target])
+        if self._finish_move(shard):
+            self._examine(shard, source)
+
+    def _next_owner(self, shard: int) -> str:
+        owner = self._owner(shard)
+        if self._chance(0.05):
+            return owner
+        first_owner = initial_owner(shard, self._nodes)
+        if owner != first_owner and self._chance(0.5):
+            return first_owner
+        return self._random.choice([group for group in self._groups if group != owner])
+
+    def _begin_move(self, shard: int, target: str) -> Request:
+        source = self._owner(shard)
+        move = Move(administrator_of(shard), len(self._moves[shard]) + 1, shard, target)
+        self._do(Send(self._groups[source][0], move.client, move.number, move))
+        request = self._player.latest[move.client]
+        self._moves[shard].append(request)
+        self._ask(request, self._groups[source][1:])
+        return request
+
+    def _race(self, shard: int, source: str) -> None:
+        """Send requests that the source takes before the move is committed, and let the move get partway."""
+        for _ in range(self._random.choice((0, 1, 1, 2))):
+            self._do(Wait(self._up_to(self._round_trip / 2)))
+            self._use(shard, source)
+        others = [other for other in self._moves if other != shard and not self._is_moving(other)]
+        if others and self._chance(0.3):
+            other = self._random.choice(others)
+            self._begin_move(other, self._next_owner(other))
+        if self._chance(0.7):
+            self._do(Wait(self._up_to(ROUND_TRIPS_PER_MOVE * self._round_trip)))
+        elif self._chance(0.5):  # Some designs act only when a timer fires.
+            self._do(Wait(self._up_to(self._unit / 2)))
+        else:
+            self._do(AwaitReplies(self._unit / 2))
+
+    def _disrupt(self, source: str, target: str) -> None:
+        group = self._random.choice((source, target))
+        members = self._groups[group]
+        tactic = self._random.choice(("restart", "depose", "depose", "cut off", "replay"))
+        if tactic == "restart":
+            for node in members:
+                self._do(Restart(node))
+        elif tactic == "depose":
+            self._cut_off([max(members, key=lambda node: self._sent_within_group[node])])
+            self._do(Wait(self._unit * self._random.choice((0.1, 1.2, 1.2))))
+        elif tactic == "cut off":
+            self._cut_off(members)
+        else:
+            self._replay_between_groups(group)
+
+    def _use_meanwhile(self, shard: int, source: str, target: str) -> None:
+        """Use the moving shard at both groups, and check that the move does not hold up other shards."""
+        if self._chance(0.3):
+            self._replay_between_groups(source)
+        for group in (target, source):
+            if self._chance(0.6):
+                self._use(shard, group)
+                self._do(Wait(2 * self._round_trip))
+        others = [other for other in self._moves if other != shard]
+        if others and self._chance(0.35):
+            other = self._random.choice(others)
+            if len(self._groups) > 2 and not self._is_moving(other) and self._chance(0.5):
+                self._begin_move(other, self._random.choice([group for group in self._groups if group != target]))
+            self._audit(other, self._responsible(other))
+
+    def _examine(self, shard: int, source: str) -> None:
+        """Write at the new owner, and then try to bring back the shard's past."""
+        owner = self._owner(shard)
+        if self._chance(0.25):  # The reply to a move promises that the source is no longer needed.
+            self._audit(shard, [owner])
+        earlier = [request for request in self._clients.requests if shard_of(request.message) == shard]
+        if self._chance(0.8):
+            self._complete(self._clients.write(self._groups[owner][0], self._key(shard)), [owner])
+        if self._chance(0.6):
+            for request in self._random.sample(earlier, min(len(earlier), 3)):
+                self._ask(request, self._members(self._random.choice(([owner], [owner], self._groups))))
+            self._do(Wait(ROUND_TRIPS_PER_MOVE * self._round_trip))
+        for group in self._groups:
+            if self._chance(0.45):
+                self._replay_between_groups(group)
+        if self._chance(0.6):  # A client may still believe that the source has the shard.
+            self._use(shard, source)
+            self._do(Wait(2 * self._round_trip))
+        if self._chance(0.4):
+            self._heal()
+
+    def _finish_move(self, shard: int) -> bool:
+        """Insist on the shard's latest move if that has no reply yet, and return whether it has one now."""
+        if self._is_moving(shard):
+            move = self._moves[shard][-1]
+            self._insist([move], self._members(self._responsible(shard)))
+            self._heal()
+        return not self._is_moving(shard)
+
+    # Requests
+
+    def _use(self, shard: int, group: str) -> None:
+        """Send all members of a group a new read or write."""
+        first, *others = self._groups[group]
+        if self._chance(0.5):
+            request = self._clients.read(first, self._key(shard))
+        else:
+            request = self._clients.write(first, self._key(shard))
+        self._ask(request, others)
+
+    def _ask(self, request: Request, nodes: Iterable[str]) -> None:
+        for node in nodes:
+            self._clients.retry(node, request)
+
+    def _complete(self, request: Request, groups: Iterable[str]) -> None:
+        """Give a request a few chances to get its reply, without ending any fault."""
+        for _ in range(MAX_ROUNDS):
+            if request.answered_at is None:
+                self._ask(request, self._members(groups))
+                self._do(AwaitReplies(self._unit / 3))
+            if request.answered_at is None:  # The group may be electing a leader.
+                self._do(Wait(self._unit / 3))
+
+    def _audit(self, shard: int, groups: Collection[str]) -> None:
+        """Read a shard while only a majority of each of these groups is connected."""
+        nodes = self._members(groups)
+        if self._chance(0.6):
+            left_out = [self._random.choice(self._groups[group]) for group in groups]
+            nodes = tuple(node for node in nodes if node not in left_out)
+        self._do(Connect(nodes))
+        if self._chance(0.3):  # Now the replies can come only from storage.
+            for node in nodes:
+                self._do(Restart(node))
+        reads = [self._clients.read(nodes[0], key) for key in self._keys[shard]]
+        for read in reads:
+            self._ask(read, nodes[1:])
+        self._do(AwaitReplies(self._unit / 3))
+        self._insist(reads, nodes)
+        if self._is_moving(shard) and self._chance(0.5):
+            self._insist([self._moves[shard][-1]], nodes)
+        self._heal()
+
+    def _insist(self, requests: list[Request], nodes: tuple[str, ...]) -> None:
+        if self._known.stalls < MAX_STALLS:
+            clients = tuple(request.client for request in requests)
+            self._do(Insist(self._service.deadline, nodes, clients, needs_majority=False))
+        if self._player.is_stalled:
+            self.observed.stalls += 1
+            raise StalledError
+
+    # Faults
+
+    def _cut_off(self, nodes: Collection[str]) -> None:
+        """Separate these nodes from all others. Clients can still reach them."""
+        self._do(Connect(tuple(nodes)))
+
+    def _heal(self) -> None:
+        self._do(Connect(self._nodes))
+        self._do(Timers(self._nodes))
+        self._do(Lose(()))
+        self._restart_crashed_nodes()
+
+    def _restart_crashed_nodes(self) -> None:
+        for node in self._nodes:
+            if self._player.world.condition(node) == "crashed":
+                self._do(Restart(node))
+
+    def _replay_between_groups(self, group: str) -> None:
+        """Deliver old messages of one type from other groups again, so that no other type repairs their damage."""
+        if not self._types_between_groups:
+            return
+        type_name = self._random.choice(list(self._types_between_groups))
+        for node in self._groups[group]:
+            replays = replays_of_every_type(self._player, node, self._random)
+            chosen = [replay for replay in replays if replay.type == type_name and group_of(replay.src) != group]
+            for replay in chosen[:MAX_REPLAYS_PER_NODE]:
+                self._do(replay)
+        self._do(Wait(2 * self._round_trip))
+
+    # Observations and random choices
+
+    def _observe_send(self, envelope: Envelope, _trigger: str) -> None:
+        if group_of(envelope.src) == group_of(envelope.dst):
+            self._sent_within_group[envelope.src] += 1
+        else:
+            self._types_between_groups[envelope.type] = None
+
+    def _crashes_at(self, node: str, site: CrashSite) -> bool:
+        self._crashes.observe(node, site)
+        return self._may_crash and self._crashes.is_due(site)
+
+    def _responsible(self, shard: int) -> list[str]:
+        moves = [MoveStatus(move.message.target, move.answered_at is not None) for move in self._moves[shard]]
+        return responsible_groups(shard, self._nodes, moves)
+
+    def _owner(self, shard: int) -> str:
+        """Return the target of the latest move that has a reply."""
+        return self._responsible(shard)[0]
+
+    def _is_moving(self, shard: int) -> bool:
+        moves = self._moves[shard]
+        return bool(moves) and moves[-1].answered_at is None
+
+    def _members(self, groups: Iterable[str]) -> tuple[str, ...]:
+        return tuple(node for group in dict.fromkeys(groups) for node in self._groups[group])
+
+    def _key(self, shard: int) -> str:
+        return self._random.choice(self._keys[shard])
+
+    def _chance(self, probability: float) -> bool:
+        return self._random.random() < probability
+
+    def _up_to(self, seconds: float) -> float:
+        return round(self._random.uniform(0, seconds), 6)
