@@ -103,20 +103,23 @@ class AwaitLeader(_Step, frozen=True):
     types: tuple[str, ...]
 
 
-class Insist(_Step, frozen=True, omit_defaults=True):
+class Insist(_Step, frozen=True):
     """End all faults within a majority, and retry these clients' requests there until they have replies.
 
-    The script ends if `seconds` pass without a reply. No other step judges availability. Without `needs_majority`,
-    the step applies to any nodes, and the check has to decide whether they owed a reply.
+    The script ends if `seconds` pass without a reply. No other step judges availability.
     """
 
     seconds: Seconds
     nodes: tuple[str, ...]
     clients: tuple[str, ...]
-    needs_majority: bool = True
 
 
-Step = Connect | Timers | Lose | Restart | CrashAt | Redeliver | Send | Wait | AwaitReplies | AwaitLeader | Insist
+class InsistInGroups(Insist, frozen=True):
+    """Insist at nodes that need not be a majority of all nodes. The check has to decide whether they owed a reply."""
+
+
+Fault = Connect | Timers | Lose | Restart | CrashAt | Redeliver
+Step = Fault | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
 
 
 @dataclass

@@ -259,7 +259,7 @@ class ScriptPlayer:
         requests = [self.latest[client] for client in step.clients if client in self.latest]
         if not requests or not nodes:
             return
-        if step.needs_majority and 2 * len(nodes) <= len(self.world.nodes):
+        if 2 * len(nodes) <= len(self.world.nodes) and not isinstance(step, steps.InsistInGroups):
             return
         began = self.world.now
         if _unanswered(requests):

@@ -27,7 +27,7 @@ from ds101.trials.adversary.crashes import Crashes
 from ds101.trials.adversary.director import MAX_STALLS
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type
-from ds101.trials.script import AwaitReplies, Connect, Insist, Lose, Restart, Send, Timers, Wait
+from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Send, Timers, Wait
 from ds101.trials.script_player import Request, ScriptPlayer
 
 ROUND_TRIPS_PER_MOVE = 4  # Each group commits once, and they exchange two messages.
@@ -247,7 +247,7 @@ class ShardDirector:
     def _insist(self, requests: list[Request], nodes: tuple[str, ...]) -> None:
         if self._known.stalls < MAX_STALLS:
             clients = tuple(request.client for request in requests)
-            self._do(Insist(self._service.deadline, nodes, clients, needs_majority=False))
+            self._do(InsistInGroups(self._service.deadline, nodes, clients))
         if self._player.is_stalled:
             self.observed.stalls += 1
             raise StalledError
