@@ -37,7 +37,8 @@ def grouped_nodes(groups: str) -> tuple[str, ...]:
 
 def draw_grouped_nodes(random: Random) -> tuple[str, ...]:
     """Draw the nodes of two or three groups. Two are faster to simulate, and they are enough for most bugs."""
-    return grouped_nodes(random.choice(("ab", "ab", "abc")))
+    # There is no group c, because generated trials name their clients c1, c2 and so on.
+    return grouped_nodes(random.choice(("ab", "ab", "abd")))
 
 
 @cache
