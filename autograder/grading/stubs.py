@@ -10,6 +10,10 @@ from nbformat import NotebookNode
 from nbgrader.preprocessors import ClearSolutions
 
 NOT_YET = re.compile(r"\bNotYet\b|\bds101\.labs import \*")
+# A region of helper definitions leaves no stub, because a `raise` at the top level would stop the rest of its cell.
+REGION_WITHOUT_STUB = re.compile(
+    r"^[^\n]*BEGIN SOLUTION WITHOUT STUB.*?END SOLUTION[^\n]*\n?", re.MULTILINE | re.DOTALL
+)
 
 
 class ClearSolutionsWithStub(ClearSolutions):
@@ -31,6 +35,11 @@ class ClearSolutionsWithStub(ClearSolutions):
             for name in unused_attachments(cell):
                 del cell.attachments[name]
         return result
+
+    def _replace_solution_region(self, cell: NotebookNode, language: str) -> bool:
+        """Remove the regions that leave no stub, replace the others, and return whether the cell had any."""
+        cell.source, removed = REGION_WITHOUT_STUB.subn("", cell.source)
+        return super()._replace_solution_region(cell, language) or removed > 0
 
 
 def unused_attachments(cell: NotebookNode) -> list[str]:
