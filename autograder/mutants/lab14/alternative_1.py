@@ -447,6 +447,7 @@ class FastStore(Store):
     def become_follower(self) -> None:
         super().become_follower()
         self.suspects_leader = False
+        self.renewed_at = float("-inf")
         self.grants: dict[str, float] = {}  # When each follower's grant ends, on this node's clock.
         self.reads: dict[str, tuple[Get, float]] = {}  # Each client's unanswered read and when it arrived.
         self.batch: list[Message] = []
@@ -483,9 +484,11 @@ class FastStore(Store):
         return ends[needed - 1] if len(ends) >= needed else float("-inf")
 
     def read(self, get: Get) -> None:
-        if self.lease_end() <= self.now():
-            self.multicast(RenewLease(self.promised, self.now()))
-        self.reads[get.client] = (get, self.now())
+        now = self.now()
+        if now >= self.renewed_at + self.LEASE:  # Otherwise, the last renewal covers this read, even if in flight.
+            self.renewed_at = now
+            self.multicast(RenewLease(self.promised, now))
+        self.reads[get.client] = (get, now)
         self.serve_reads()
 
     def serve_reads(self) -> None:
