@@ -247,7 +247,9 @@ class ShardDirector:
     def _insist(self, requests: list[Request], nodes: tuple[str, ...]) -> None:
         if self._known.stalls < MAX_STALLS:
             clients = tuple(request.client for request in requests)
+            may_crash, self._may_crash = self._may_crash, False  # The step promises a period without faults.
             self._do(InsistInGroups(self._service.deadline, nodes, clients))
+            self._may_crash = may_crash
         if self._player.is_stalled:
             self.observed.stalls += 1
             raise StalledError
