@@ -8,7 +8,7 @@ from ds101.labs import judge
 
 IN_MEMORY = frozenset({"orders", "simulation"})
 ONE_PER_LAB = list({solution.lab: solution for solution in trivial_solutions()}.values())
-SLOW_LABS = ("lab04", "lab08", "lab09", "lab13")
+SLOW_LABS = ("lab04", "lab08", "lab09", "lab13", "lab14")
 
 pytestmark = pytest.mark.slow
 

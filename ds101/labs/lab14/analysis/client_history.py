@@ -10,6 +10,7 @@ from ds101.checks import ANY, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall, 
 from ds101.checks.result import CheckResult, broken, first_broken, holds, inconclusive
 from ds101.history import History, Operation, requests_in
 from ds101.labs.lab14.analysis import rules
+from ds101.labs.lab14.analysis.replication import if_replicated
 from ds101.labs.lab14.given import CompareAndSet, Get, Put, Request, is_reply
 from ds101.trials import Run
 from ds101.verdict import Verdict
@@ -65,7 +66,7 @@ def check_safety(run: Run) -> CheckResult:
     has_evidence = any(operation.outcome == "ok" and operation.reply.value is not None for operation in operations)
     if result.verdict is Verdict.BROKEN:
         return result
-    return order if has_evidence else inconclusive("No Reply contained a value that was written.")
+    return if_replicated(run, order) if has_evidence else inconclusive("No Reply contained a value that was written.")
 
 
 def _check_repeated_replies(history: History) -> CheckResult:

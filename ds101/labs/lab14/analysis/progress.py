@@ -8,6 +8,7 @@ from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.history import requests_in
 from ds101.labs.lab14.analysis import rules
 from ds101.labs.lab14.analysis.ownership import MoveStatus, responsible_groups
+from ds101.labs.lab14.analysis.replication import if_replicated
 from ds101.labs.lab14.given import Move, Request, groups_among, is_reply, shard_of
 from ds101.labs.lab14.scenarios.model import AUDITOR, DEADLINE
 from ds101.text import join_names
@@ -21,13 +22,13 @@ from ds101.verdict import Verdict
 def check_availability(run: Run) -> CheckResult:
     """Check the adversary's audits, or else the requests that the auditor made after the last fault."""
     if run.audits:
-        return _check_audit(run, run.audits[-1])
+        return if_replicated(run, _check_audit(run, run.audits[-1]))
     requests = [request for request in requests_in(run.history, Request, is_reply) if request.client == AUDITOR]
     if not requests or run.down:
         return inconclusive("The run ended before its final requests.")
     last = requests[-1]  # The auditor stops at the first request that has no reply.
     if last.outcome == "ok":
-        return holds()
+        return if_replicated(run, holds())
     return broken(
         f"From {last.began:.3f} s on, there were no faults. A client sent {last.request!r} to each node in turn, and "
         f"was still waiting {DEADLINE:.0f} s later.",
