@@ -1,0 +1,340 @@
+"""The checks of lab14, on handwritten runs and tiny nodes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from html import unescape
+from random import Random
+
+import pytest
+from lab_notebooks import released
+
+from ds101 import Call, Message, Timer, on
+from ds101.history import History, Operation
+from ds101.labs import judge
+from ds101.labs.lab14 import CompareAndSet, Get, Move, Put, Redirect, Replica, Reply, Request
+from ds101.labs.lab14.analysis import rules
+from ds101.labs.lab14.analysis.client_history import check_safety
+from ds101.labs.lab14.analysis.figures import Figure, measure_load, measure_reads, measure_recovery
+from ds101.labs.lab14.analysis.progress import check_availability
+from ds101.labs.lab14.analysis.replication import NOT_REPLICATED
+from ds101.labs.lab14.analysis.state import check_deletion, check_growth
+from ds101.labs.lab14.harness.nodes import SearchState, StateSearched, nodes_of
+from ds101.labs.lab14.properties.task2_fast_store import NOT_CORRECT, cheap_reads
+from ds101.labs.lab14.scenarios import benchmarks
+from ds101.labs.lab14.scenarios.model import AUDITOR, grouped_nodes, keys_of, retried
+from ds101.labs.stages.student_nodes import Measure, Measured
+from ds101.model.messages import TypeRegistry
+from ds101.trials import Run, TraceBuilder, Trial
+from ds101.trials.run import Audit
+from ds101.verdict import Verdict
+
+HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIVE
+NODES = ("n1", "n2", "n3")
+KEY = keys_of(0)[0]  # Group a begins with this key's shard.
+
+
+class Copy(Message):
+    value: str
+
+
+class Copied(Message):
+    pass
+
+
+class Tiny(Replica):
+    """A store that is correct for one client without faults. A write sends one message to each other member."""
+
+    @on(Put)
+    def put(self, request, client):
+        self.send(client, Reply(self.storage.get("value")))
+        self.storage["value"] = request.value
+        self.broadcast(Copy(request.value))
+
+    @on(Get)
+    def get(self, request, client):
+        self.send(client, Reply(self.storage.get("value")))
+
+    @on(Copy)
+    def keep(self, copy, sender):
+        self.storage["value"] = copy.value
+
+
+class Wasteful(Tiny):
+    """A store whose reads cost one storage write at each node, and two messages to each other node."""
+
+    @on(Get)
+    def get(self, request, client):
+        self.storage["reads"] = request.number
+        self.client = client
+        self.broadcast(Copy(self.storage.get("value", "")))
+
+    @on(Copy)
+    def keep(self, copy, sender):
+        super().keep(copy, sender)
+        self.send(sender, Copied())
+
+    @on(Copied)
+    def finish(self, copied, sender):
+        if client := getattr(self, "client", None):
+            self.send(client, Reply(self.storage.get("value")))
+        self.client = None
+
+
+def run_of(*exchanges, nodes=NODES, **fields) -> Run:
+    """Build a run of a replicated store. Each exchange is a request, its response, and optionally the node."""
+    operations = []
+    for index, (request, response, *node) in enumerate(exchanges):
+        client = getattr(request, "client", "inspector")
+        outcome = "info" if response is None else "ok"
+        operations.append(Operation(client, (*node, nodes[0])[0], request, index, index + 0.5, outcome, response))
+    replicated = Trial(None, workload={"ada": [retried(Put("ada", 1, "x", "a"), nodes[0])]}, seconds=1.0)
+    run = replicated.run(dict.fromkeys(nodes, Tiny))
+    return replace(run, history=History(operations), **fields)
+
+
+# Linearizability
+
+WRITE = (Put("ada", 1, "x", "a"), Reply(None))
+
+
+def read(value, number=1):
+    return Get("eve", number, "x"), Reply(value)
+
+
+@pytest.mark.parametrize(
+    ("exchanges", "verdict"),
+    [
+        ([WRITE, read("a")], HOLDS),
+        ([WRITE, read(None)], BROKEN),
+        ([WRITE, (Put("bob", 1, "x", "b"), Reply("a")), read("b")], HOLDS),
+        ([WRITE, (Put("bob", 1, "x", "b"), Reply("b"))], BROKEN),
+        ([WRITE, (CompareAndSet("bob", 1, "x", "a", "b"), Reply("a")), read("b")], HOLDS),
+        ([WRITE, (CompareAndSet("bob", 1, "x", "a", "b"), Reply("a")), read("a")], BROKEN),
+        ([WRITE, (CompareAndSet("bob", 1, "x", None, "b"), Reply("a")), read("a")], HOLDS),
+        ([WRITE, (CompareAndSet("bob", 1, "x", None, "b"), Reply("a")), read("b")], BROKEN),
+        ([(CompareAndSet("bob", 1, "x", None, ""), Reply(None)), read("")], HOLDS),
+        ([(CompareAndSet("bob", 1, "x", "", "b"), Reply(None)), read("b")], BROKEN),
+        ([WRITE, (Get("eve", 1, "y"), Reply("a"))], BROKEN),
+    ],
+)
+def test_every_request_returns_the_value_that_its_key_had_just_before(exchanges, verdict):
+    assert check_safety(run_of(*exchanges)).verdict is verdict
+
+
+@pytest.mark.parametrize("response", [None, Redirect()])
+@pytest.mark.parametrize("write", [Put("bob", 1, "x", "b"), CompareAndSet("bob", 1, "x", "a", "b")])
+def test_a_request_without_a_reply_may_take_effect_later_or_never(write, response):
+    assert check_safety(run_of(WRITE, (write, response), read("a"))).verdict is HOLDS
+    assert check_safety(run_of(WRITE, (write, response), read("a"), read("b", 2))).verdict is HOLDS
+    assert check_safety(run_of(WRITE, (write, response), read("b"), read("a", 2))).verdict is BROKEN
+
+
+def test_a_retry_that_is_executed_again_is_not_linearizable():
+    run = run_of(WRITE, (Put("bob", 1, "x", "b"), Reply("a")), WRITE, read("a"))
+    assert check_safety(run).rule == rules.ONE_ORDER
+
+
+def test_all_replies_to_a_write_agree_until_its_client_moves_on():
+    other_reply = (WRITE[0], Reply("a"), "n2")
+    result = check_safety(run_of(WRITE, other_reply))
+    assert result.rule == rules.SAME_REPLY
+    assert "through n1" in result.headline
+    assert "through n2" in result.headline
+    assert check_safety(run_of(WRITE, (Get("ada", 5, "x"), Reply("a")), other_reply)).verdict is HOLDS
+
+
+def test_a_repeated_read_may_return_a_newer_value():
+    assert check_safety(run_of(read(None), WRITE, read("a"), read("a", 2))).verdict is HOLDS
+
+
+@pytest.mark.parametrize("exchanges", [[], [WRITE], [(WRITE[0], None), read(None)]])
+def test_a_run_in_which_no_written_value_is_returned_proves_nothing(exchanges):
+    assert check_safety(run_of(*exchanges)).verdict is INCONCLUSIVE
+
+
+def test_a_run_earns_no_points_unless_two_nodes_store_data_and_nodes_exchange_messages():
+    run = run_of(WRITE, (Get(AUDITOR, 1, "x"), Reply("a")))
+    one_writer = replace(run, crash_sites={key: times for key, times in run.crash_sites.items() if key[0] == "n1"})
+    no_messages = replace(run, trace=TraceBuilder(NODES).trace())
+    for check in (check_safety, check_availability):
+        assert check(run).verdict is HOLDS
+        assert check(one_writer).headline == check(no_messages).headline == NOT_REPLICATED
+
+
+def test_a_violation_counts_even_in_a_run_without_replication():
+    run = Run(TraceBuilder(NODES).trace(), run_of(WRITE, read(None)).history, {}, None, TypeRegistry())
+    assert check_safety(run).verdict is BROKEN
+
+
+# Availability
+
+STUCK = Get("eve", 1, KEY)
+MOVED, MOVING = (Move("admin0", 1, 0, "b"), Reply()), (Move("admin0", 1, 0, "b"), None)
+
+
+@pytest.mark.parametrize(
+    ("moves", "connected", "verdict"),
+    [
+        ([], "a1 a2", BROKEN),
+        ([], "a1 b1 b2 b3", INCONCLUSIVE),
+        ([MOVED], "b2 b3", BROKEN),
+        ([MOVED], "a1 a2 a3", INCONCLUSIVE),
+        ([MOVING], "a1 a2 b1 b2", BROKEN),
+        ([MOVING], "a1 a2 a3 b1", INCONCLUSIVE),
+        ([MOVING], "a1 b1 b2 b3", INCONCLUSIVE),
+        ([(Move("admin2", 1, 2, "b"), None)], "a1 a2", BROKEN),
+    ],
+)
+def test_a_reply_is_owed_only_if_every_group_that_the_shard_needs_has_a_majority(moves, connected, verdict):
+    audit = Audit(tuple(connected.split()), began=10.0, ended=70.0, unanswered=STUCK)
+    assert check_availability(run_of(*moves, nodes=grouped_nodes("ab"), audits=(audit,))).verdict is verdict
+
+
+def test_an_audit_of_one_group_holds_only_if_it_was_answered():
+    audit = Audit(("n1", "n2"), began=10.0, ended=70.0, unanswered=STUCK)
+    assert check_availability(run_of(audits=(audit,))).rule == rules.MAJORITY_REPLIES
+    assert check_availability(run_of(audits=(audit._replace(unanswered=None),))).verdict is HOLDS
+
+
+def test_after_random_faults_only_the_auditor_is_owed_a_reply():
+    final_read = Get(AUDITOR, 1, "x")
+    assert check_availability(run_of((STUCK, None))).verdict is INCONCLUSIVE
+    assert check_availability(run_of((STUCK, None), (final_read, Reply()))).verdict is HOLDS
+    assert check_availability(run_of((final_read, Redirect()))).rule == rules.REPLIES_AFTER_FAULTS
+
+
+# Targets
+
+
+class Tick(Timer):
+    pass
+
+
+class Ping(Message):
+    pass
+
+
+class Chatty(Tiny):
+    """A store whose nodes each send two messages per second."""
+
+    def start(self):
+        self.set_timer(Tick(), after=0.25)
+
+    @on(Tick)
+    def ping(self, timer):
+        self.broadcast(Ping())
+        self.set_timer(Tick(), after=1.0)
+
+    @on(Ping)
+    def ignore(self, ping, sender):
+        pass
+
+
+def benchmark_run(benchmark, node_class):
+    return next(benchmark(Random(1), 1)).run(node_class, watch=False)
+
+
+def values_of(measurement):
+    return pytest.approx([figure.value for figure in measurement.figures])
+
+
+def test_the_figures_of_a_read_count_the_writes_of_all_nodes():
+    assert values_of(measure_reads(benchmark_run(benchmarks.read_benchmark, Tiny))) == [0, 10]
+    measurement = measure_reads(benchmark_run(benchmarks.read_benchmark, Wasteful))
+    assert values_of(measurement) == [3, 20]
+    assert measurement.breakdown == "Messages per read: 2.00 Copy and 2.00 Copied."
+
+
+def test_the_figures_under_load_leave_out_the_clients_messages():
+    measurement = measure_load(benchmark_run(benchmarks.load_benchmark, Tiny))
+    assert values_of(measurement) == [2, 10]  # Every other request is a write, which has four copies.
+    assert measurement.breakdown == "Messages per request: 2.00 Copy."
+
+
+def test_recovery_lasts_from_the_crash_to_the_reply_to_the_next_write():
+    measurement = measure_recovery(benchmark_run(benchmarks.recovery_benchmark, Chatty))
+    assert values_of(measurement) == [1 + 10, 6]  # The write begins after 1 ms, and a crashed node refuses it at once.
+    assert measurement.breakdown == "Messages per idle second: 6.00 Ping."
+
+
+@pytest.mark.parametrize(("value", "is_met"), [(30, True), (30.04, True), (30.1, False)])
+def test_a_figure_is_judged_as_it_is_shown(value, is_met):
+    assert Figure(value, "ms", 30).is_met is is_met
+
+
+def test_the_figures_of_an_incorrect_store_do_not_count():
+    assert cheap_reads.check(run_of(WRITE, read(None))).headline == NOT_CORRECT
+
+
+@pytest.mark.parametrize(("base", "writes", "points"), [(Tiny, 0, 4), (Wasteful, 3, 0)])
+def test_a_report_shows_the_figures_whether_or_not_they_meet_the_targets(monkeypatch, base, writes, points):
+    monkeypatch.setitem(
+        cheap_reads.data, "stages", cheap_reads.data["stages"][:1]
+    )  # The tiny stores tolerate no fault.
+    report = judge("lab14", type("FastStore", (base,), {}), only="cheap reads", worlds=frozenset({"simulation"}))
+    assert report.points == points
+    for shown in (report.text(), unescape(report._repr_html_())):
+        text = " ".join(shown.split())
+        assert f"Reads: {writes} storage writes per read (target: at most 0.1)" in text
+        assert "Messages per read: " in text
+
+
+# State
+
+
+def growth_run(late_size):
+    sizes = [(Measure(), Measured(size), "n2") for size in (1000, 400, late_size, 400)]
+    return run_of(WRITE, *sizes[:2], (Get("ada", 400, "x"), Reply("a")), *sizes[2:])
+
+
+def test_the_peak_size_may_grow_by_half():
+    assert check_growth(growth_run(1500)).verdict is HOLDS
+    assert check_growth(growth_run(1501)).headline == (
+        "The state of n2 peaked at 1,000 bytes in the first 100 requests, and at 1,501 bytes in the last 100 of 400."
+    )
+
+
+@pytest.mark.parametrize("check", [check_growth, check_deletion])
+def test_a_store_cannot_stay_small_by_losing_data_or_by_not_replying(check):
+    search = (SearchState("a"), StateSearched(False))
+    assert check(run_of(WRITE, search, read(None))).rule == rules.ONE_ORDER
+    assert "got no Reply" in check(run_of((WRITE[0], None), search)).headline
+
+
+def deletion_run(*keepers):
+    searches = [(SearchState("a"), StateSearched(node in keepers), node) for node in ("a1", "a2", "a3")]
+    return run_of(WRITE, *searches, read("a"), nodes=grouped_nodes("ab"), settings={"fault": "while a3 was down"})
+
+
+def test_every_node_of_the_source_must_delete_a_moved_shard():
+    assert check_deletion(deletion_run()).verdict is HOLDS
+    result = check_deletion(deletion_run("a3"))
+    assert result.verdict is BROKEN
+    assert result.headline.endswith("still in the state of a3.")
+    assert check_deletion(run_of(WRITE, read("a"))).verdict is INCONCLUSIVE
+
+
+def test_the_search_for_a_value_covers_attributes_and_storage():
+    class Store(Replica):
+        def start(self):
+            self.cache = {"x": ["in memory"]}
+            self.storage["log"] = ("on disk",)
+
+        @on(Request)
+        def ignore(self, request, client):
+            pass
+
+    calls = [Call("n1", SearchState(text), 1.0) for text in ("in memory", "on disk", "nowhere")]
+    trial = Trial(3, workload={"ada": calls}, settings={"MOST_ENTRIES": 1, "inspected": True})
+    history = trial.run(nodes_of("Store")({"Store": Store})).history
+    assert [operation.reply.was_found for operation in history] == [True, True, False]
+
+
+# The text
+
+
+def test_the_released_text_has_at_most_2000_words():
+    text = " ".join(cell.source for cell in released("lab14").cells if cell.cell_type == "markdown")
+    words = [word for word in text.split() if any(map(str.isalnum, word))]  # The borders of a table are not words.
+    assert len(words) <= 2000
