@@ -16,6 +16,7 @@ from autograder.course_folder.last_used import Release
 from autograder.grading.course import CourseError, mistake
 from autograder.grading.locking import LOCK
 from ds101.labs.checks_version import FIRST_VERSION, is_built_in
+from ds101.labs.own_labs import LATER_LABS
 
 # The top-level files and folders of all releases, apart from solutions/ and labs/, which also hold assignments.
 SUPPLIED = (
@@ -40,8 +41,16 @@ def is_supplied(name: Path) -> bool:
     """Return whether a relative path is among ds101's own files and folders."""
     top, *inside = name.parts
     if top in ASSIGNMENT_FOLDERS and inside:
-        return any(inside[0] == lab or inside[0].startswith(f"{lab.partition('-')[0]}_") for lab in built_in_labs())
+        return any(_belongs_to(inside[0], lab) for lab in built_in_labs())
     return top in SUPPLIED
+
+
+def _belongs_to(entry: str, lab: str) -> bool:
+    """Return whether an entry of solutions/ or labs/ is part of a built-in lab."""
+    prefix = f"{lab.partition('-')[0]}_"
+    if lab in LATER_LABS:  # The instructor may have a lab with the same number.
+        return entry in (lab, f"{lab.replace('-', '_')}.py", f"{prefix}notes.md")
+    return entry == lab or entry.startswith(prefix)
 
 
 def instructor_entries(clone: Path) -> Iterator[Path]:

@@ -9,6 +9,7 @@ be in another course: the supervisor runs in site-packages, and a Dask worker ru
 
 import os
 import sys
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -16,6 +17,9 @@ SPECIFICATIONS = "my-labs/specifications"  # These packages appear in `ds101.lab
 SOLUTIONS = "my-labs/solutions"
 MUTANTS = "my-labs/mutants"
 NUMBERS = range(50, 100)  # No release of ds101 will use these lab numbers.
+# The built-in labs that came after the first course folders. An instructor may have given one of these numbers to a lab
+# by hand, and that lab then keeps the number.
+LATER_LABS = ("lab14-own-design",)
 COURSE_RECORD = "ds101-course.json"  # This file marks a folder that `ds101 init` has created.
 VARIABLE = "DS101_COURSE"
 STUDENT_FOLDERS = ("autograded", "downloaded", "exchange", "feedback", "submitted")
@@ -28,12 +32,31 @@ def use_course(root: Path) -> None:
     """Make the labs of a course importable, in this process and in those that it starts from now on."""
     global ROOT
     search_path = sys.modules["ds101.labs"].__path__
-    search_path[:] = [search_path[0], str(root / SPECIFICATIONS)]
+    search_path[:] = [str(Path(__file__).parent), str(root / SPECIFICATIONS)]
     ROOT = root
+    if any(map(is_replaced, LATER_LABS)):
+        search_path.reverse()
     if root == DEFAULT_ROOT:
         os.environ.pop(VARIABLE, None)
     else:
         os.environ[VARIABLE] = str(root)
+
+
+def is_replaced(lab: str) -> bool:
+    """Return whether the course has its own checks under the number of one of `LATER_LABS`."""
+    short = lab.split("-")[0]
+    is_later = any(later.startswith(f"{short}-") for later in LATER_LABS)
+    return is_later and os.path.isfile(ROOT / SPECIFICATIONS / short / "__init__.py")
+
+
+def labs_called(short: str, labs: Iterable[str]) -> list[str]:
+    """Return the full names that a short name can mean. The instructor's labs take precedence over `LATER_LABS`.
+
+    >>> labs_called("lab14", ["lab14-own-design", "lab14-essay"]), labs_called("lab14", ["lab14-own-design"])
+    (['lab14-essay'], ['lab14-own-design'])
+    """
+    matches = sorted(lab for lab in labs if lab.split("-")[0] == short)
+    return [lab for lab in matches if lab not in LATER_LABS] or matches
 
 
 def initial_course() -> Path:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from autograder.grading.assignments.release_checks import lab_text_sources, misplaced_sources
 from autograder.grading.course import Course, CourseError, short_name
+from ds101.labs import own_labs
 
 CHAPTERS = ("course/[0-9][0-9]-*.ipynb", "course/source/[0-9][0-9]-*.md")
 EXAMPLES = {"chapters": '["00", "01"]', "labs": '["lab00", "lab01"]'}
@@ -58,13 +59,18 @@ def read_selection(course: Course, root: Path) -> Selection:
     """
     chapters: set[str] = set()
     labs = set(course.labs())
+    replaced: set[str] = set()
     if has_library(root):
         chapters = {path.stem for pattern in CHAPTERS for path in root.glob(pattern)}
         labs |= {*lab_text_sources(root), *(name for name, _ in misplaced_sources(root))}
+        # If the instructor's own lab has taken the place of a built-in one, no link may lead to the latter.
+        numbers = set(map(short_name, labs))
+        replaced = {lab for lab in own_labs.LATER_LABS if lab not in labs and short_name(lab) in numbers}
     elif course.setting("chapters", None) not in (None, [], ()):
         raise CourseError("This course has no chapters. Remove c.Ds101.chapters, and select with c.Ds101.labs.")
     lists_labs = course.setting("labs", None) is not None
-    return Selection(_withheld(course, "chapters", chapters), _withheld(course, "labs", labs), lists_labs)
+    withheld_labs = _withheld(course, "labs", labs) | replaced
+    return Selection(_withheld(course, "chapters", chapters), withheld_labs, lists_labs)
 
 
 def _withheld(course: Course, setting: str, available: set[str]) -> frozenset[str]:
@@ -85,7 +91,7 @@ def _full_name(setting: str, item: str | int, available: Collection[str]) -> str
         return name
     if name.isdecimal():
         name = name.zfill(2) if setting == "chapters" else f"lab{name.zfill(2)}"
-    match sorted(full for full in available if full.partition("-")[0] == name):
+    match own_labs.labs_called(name, available):
         case [full]:
             return full
         case [_, *_] as several:
