@@ -18,6 +18,7 @@ LAB = Lab(
     "A store of your own design",
     ("Store", "FastStore", "ShardedStore"),
     judge_in_stages,
+    builds_on={"FastStore": ("Store",), "ShardedStore": ("Store",)},
     checks=(
         *(linearizability, availability, bounded_state),
         *(fast_linearizability, fast_availability, fast_bounded_state, cheap_reads, few_messages, quick_recovery),

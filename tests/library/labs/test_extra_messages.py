@@ -17,7 +17,7 @@ from ds101.labs.stages.trial_runner import check_run
 from ds101.verdict import Verdict
 
 NODE_LABS = [lab for lab in labs() if find_lab(lab).judging is judge_in_stages]
-WITH_BUDGET = ("lab03", "lab11", "lab12")  # These labs limit the number of messages between nodes.
+WITH_BUDGET = ("lab03", "lab11", "lab12", "lab14")  # These labs limit the number of messages between nodes.
 
 
 class Hello(Message):
