@@ -11,6 +11,11 @@
 # messages between nodes.** You may adapt your code from lab13, or write Multi-Paxos, Viewstamped Replication or
 # anything else.
 
+# %%
+from ds101.labs.lab14 import moving_shard
+
+moving_shard()
+
 # %% [markdown]
 # ## The interface
 #
@@ -41,8 +46,8 @@
 # | `self.MOST_ENTRIES` | If you keep a log, compact it when it has more executed commands than this. The default is 20, and the checks lower it as far as 1 to test your snapshots. |
 #
 # Define a message as a subclass of `Message` with annotated fields, and a timer as a subclass of `Timer`.
-# [The rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of lab00 apply. You may import `Log`
-# from lab13, but define your own `Entry` and `AppendEntries`, because those of lab13 hold that lab's requests.
+# Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in lab00. You may import `Log` from lab13,
+# but define your own `Entry` and `AppendEntries`, because lab13's hold that lab's requests.
 #
 # ### System model
 #
@@ -488,10 +493,17 @@ seed, size = 1401, 2
 check("lab14", Store, seed=seed, size=size)
 
 # %% [markdown]
-# <details><summary>Hint</summary>
+# <details><summary>Hint 1</summary>
 #
-# Keep the protocol that orders commands apart from the state machine that executes them. Task 2 changes only the first,
-# and task 3 mostly the second. Before you write code, list what a node must have stored before it sends each message.
+# Keep the protocol that orders commands apart from the state machine that executes them.
+# </details>
+# <details><summary>Hint 2</summary>
+#
+# List what a node must have stored before it sends each message.
+# </details>
+# <details><summary>Hint 3</summary>
+#
+# What happens if a leader can send but not receive?
 # </details>
 
 # %% [markdown]
@@ -615,18 +627,24 @@ seed, size = 1402, 2
 check("lab14", FastStore, seed=seed, size=size)
 
 # %% [markdown]
-# <details><summary>Hint</summary>
+# <details><summary>Hint 1</summary>
 #
-# Each target can be met in several ways. A leader can confirm that it still leads with one round of messages (a read
-# index), or hold a lease that it measures with its clock. It can batch requests for a fixed time, or while a round is
-# in flight. Followers can watch for heartbeats that they do not answer, or probe the leader when a client turns to them.
+# A leader can confirm that it still leads with one round of messages (a read index), or hold a lease.
+# </details>
+# <details><summary>Hint 2</summary>
+#
+# It can batch requests for a fixed time, or while a round is in flight.
+# </details>
+# <details><summary>Hint 3</summary>
+#
+# Followers can watch for heartbeats that they do not answer, or probe the leader when a client turns to them.
 # </details>
 
 # %% [markdown]
 # ## Task 3 · Shard it
 #
 # Write `ShardedStore`, which may extend either of your classes. The nodes now form two or three replica groups: `a1` to
-# `a3`, `b1` to `b3`, and possibly `c1` to `c3`. The keys are divided into `SHARDS` shards, and `shard_of` returns the
+# `a3`, `b1` to `b3`, and possibly `d1` to `d3`. The keys are divided into `SHARDS` shards, and `shard_of` returns the
 # shard of a key or a request. Each shard has one owner at a time. Clients do not know the owners, so any request may
 # reach any node.
 #
@@ -756,11 +774,17 @@ seed, size = 1403, 2
 check("lab14", ShardedStore, seed=seed, size=size)
 
 # %% [markdown]
-# <details><summary>Hint</summary>
+# <details><summary>Hint 1</summary>
 #
-# A group can act like the single server of lab08 that never crashes, if it makes each step of a move a command in its
-# own order. Which group keeps repeating which message, and until when? How does the receiver recognize a message from
-# an earlier move of the same shard?
+# A group acts like one server that never crashes if each step of a move is a replicated command.
+# </details>
+# <details><summary>Hint 2</summary>
+#
+# Which group keeps repeating which message, and until when?
+# </details>
+# <details><summary>Hint 3</summary>
+#
+# How does the receiver recognize a message from an earlier move of the same shard?
 # </details>
 
 # %% [markdown]
@@ -781,7 +805,7 @@ with Cluster(dict.fromkeys(["a1", "a2", "a3", "b1", "b2", "b3"], ShardedStore)) 
     print("Bob tries to buy it:", ask(world, CompareAndSet("bob", 1, "seat", None, "Bob")))
 
 # %% [markdown]
-# ## Design note
+# ## Reflection: a design note
 #
 # Describe your design in one page, or about 500 words, for an engineer who has to maintain it. The note is graded
 # manually. Double-click *YOUR ANSWER HERE* to edit the cell.
@@ -795,9 +819,44 @@ with Cluster(dict.fromkeys(["a1", "a2", "a3", "b1", "b2", "b3"], ShardedStore)) 
 # | Evidence | 2 | Describes one bug that the checks found, and one that they might miss. |
 
 # %% [markdown] nbgrader={"grade": true, "grade_id": "design-note", "locked": false, "points": 12, "schema_version": 3, "solution": true, "task": false}
-# (The model answer goes here.)
+# **Protocol.** Each group runs Raft, and a separate state machine executes the committed entries. A node stores its
+# term and vote as one value before it sends `RequestVote` or `Vote`. It stores its snapshot and entries as another,
+# before it sends `AppendEntries` or acknowledges entries or an `InstallSnapshot` with `AppendReply`. A new leader
+# appends a `NoOp`. It resigns if no majority replies for a second, because a leader that can only send would otherwise
+# prevent elections.
+#
+# **Safety.** Every leader's log contains all committed entries. A leader commits by counting copies only in its own
+# term, and voters refuse a candidate whose log is behind theirs. A write gets its `Reply` only after it is committed.
+# The state machine keeps the number and result of each client's latest write, also in snapshots, so a retry gets the
+# original result. `Store` puts reads in the log. `FastStore` answers a read once its `NoOp` is committed and a majority
+# has replied to a round that began after the read arrived. No newer leader can have committed anything before that
+# arrival.
+#
+# **Targets.** A read takes two round trips, or 20 ms, and writes nothing. Under load, requests wait while a round is in
+# flight and then share the eight messages of the next one, which gives about 0.8 messages per request and 30 ms. An
+# idle leader sends each follower ten messages per second, of which one is answered, for a total of 22. Followers
+# suspect the leader after 115 or 130 ms, depending on their rank, so they rarely split the vote, and recovery takes
+# about 140 ms. I rejected leases, because a new leader must wait for the old lease to expire, and the read index needs
+# no clocks.
+#
+# **Moves.** The source commits the `Move`, which freezes the shard and increments its version. With every heartbeat,
+# the source's leader sends a `Handoff` with the values and sessions to the target. The target commits it if the version
+# is new, and then confirms with `HandoffDone`. The source commits that too, and deletes the shard. The frozen shard is
+# replicated state, so any new leader of the source resumes the move, even without the administrator. The target only
+# reacts. It replies to a retry of the `Move`, which it finds in the shard's sessions.
+#
+# **Evidence.** This part differs for every student. A typical bug is a group that installs every `Handoff`, so that a
+# replayed one overwrites newer values, and the version number is its fix. The checks might miss a read that is
+# confirmed by a round that was already in flight, because that needs a delayed reply, a new leader and a completed
+# write, in exactly that order.
 
 # %% [markdown]
+# ## Summary
+#
+# - Consensus orders commands, and a separate state machine executes each one once.
+# - Every optimization needs its own safety argument.
+# - A shard moves together with its deduplication table.
+#
 # ## Sources
 #
 # - D. Ongaro, *Consensus: Bridging Theory and Practice*, PhD thesis, Stanford University, 2014. Section 6.4 covers read

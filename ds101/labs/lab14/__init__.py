@@ -11,6 +11,7 @@ The checks know no protocol. They judge only the clients' history, exceptions an
 - given.py      the clients' messages and the base class that students import
 - lab.py        the lab's parts and properties
 - stages.py     the nodes and trials of each stage
+- pictures.py   the figure in the lab's story
 - properties/   the graded checks
 - scenarios/    the trials, the benchmarks and the adversary that moves shards
 - harness/      the nodes of a trial, and the notebook's client
@@ -36,6 +37,7 @@ from ds101.lazy import lazy_imports
 if TYPE_CHECKING:
     from ds101.labs.lab14.harness.client import ask
     from ds101.labs.lab14.lab import LAB
+    from ds101.labs.lab14.pictures import moving_shard
 
 __all__ = [
     "LAB",
@@ -49,6 +51,7 @@ __all__ = [
     "Reply",
     "Request",
     "ask",
+    "moving_shard",
     "shard_of",
 ]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness.client"})
+__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness.client", "moving_shard": "pictures"})
