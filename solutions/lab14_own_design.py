@@ -57,9 +57,10 @@ moving_shard()
 # - The network may lose, duplicate, reorder and delay any message. A duplicate can arrive after any delay, even after a
 #   restart. The network may be partitioned, possibly in one direction only.
 # - A timer never fires early, but it may fire arbitrarily late, even while its node keeps handling messages. The clocks
-#   that `self.now()` reads run at the same rate, but they are not synchronized. There are no Byzantine faults.
+#   that `self.now()` reads run at the same rate, even through a crash, but they are not synchronized. There are no
+#   Byzantine faults.
 # - Each client gives its requests increasing numbers, possibly with gaps. It retries a request at any nodes, and sends
-#   its next one only after a `Reply`. It may also give up for good, or repeat its latest request after the `Reply`.
+#   its next one only after a `Reply`. It may also give up permanently, or repeat its latest request after the `Reply`.
 #   Copies of its earlier requests may still arrive. They must have no effect, and any response to them is ignored.
 #
 # ### How your store is checked
@@ -518,10 +519,10 @@ check("lab14", Store, seed=seed, size=size)
 # | Few messages under load | 32 clients alternate between reads and writes at five nodes. | A median latency of 50 ms, and 2 messages between nodes per request |
 # | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time between two writes. | 25 messages per idle second, and 200 ms from the crash to the second write's `Reply`, for 90% of the crashes |
 #
-# In the benchmarks, every message takes 5 ms, and handlers and storage take no time. A client begins at the node that
-# replied to it last. It tries the next node at once after a `Redirect`, or after 50 ms without a response, and it
-# pauses for 10 ms when it has tried them all. The check shows your figures and your messages by type. The benchmarks
-# have fixed seeds, so grading measures the same figures. They count only if `FastStore` is linearizable
+# In the benchmarks, every message takes 5 ms, and handlers and storage take no time. A client begins at the node
+# where its last request succeeded. It tries the next node at once if that one is down or sends `Redirect`, and otherwise
+# after 50 ms. It pauses for 10 ms when it has tried them all. The check shows your figures and your messages by type.
+# The benchmarks have fixed seeds, so grading measures the same figures. They count only if `FastStore` is linearizable
 # and available.
 
 
@@ -659,7 +660,7 @@ check("lab14", FastStore, seed=seed, size=size)
 #   may also need a majority of the target. After the `Reply`, it needs only the target. An administrator that gives up
 #   must not leave its shard unavailable.
 # - *Deletion of moved shards.* After a `Move` has its `Reply`, the source deletes the shard's values. No node of the
-#   source may have them after 10 seconds without faults and then 100 more writes to the source's other shards.
+#   source may have them, even in a log, after 10 seconds without faults and then 100 more writes to its other shards.
 
 
 # %% nbgrader={"grade": false, "grade_id": "sharded-store", "locked": false, "schema_version": 3, "solution": true, "task": false}
