@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from types import FunctionType, ModuleType
 from typing import Any, get_args
 
@@ -34,6 +34,7 @@ def types_among(reached: Iterable[Reference]) -> TypeRegistry:
                 check_member(reference.value, "__init__", reference.value.__init__)
             for event in (*reference.value.__ds101_handlers__, *_named_in(reference.value)):
                 _add(event, types)
+    _add_subclasses(types)
     return TypeRegistry(
         sorted((cls for cls in types if issubclass(cls, Message | Timer)), key=lambda cls: cls.__name__)
     )
@@ -53,18 +54,41 @@ def _named_in(node: type[Node]) -> Iterator[type]:
                     yield candidate
 
 
-def _add(cls: type[Any], types: dict[type, None]) -> None:
-    """Add a type and every type that its fields can hold. This also resolves their annotations before pickling."""
+def _add(cls: type[Any], types: dict[type, None], taken_names: Container[str] = ()) -> None:
+    """Add a type and the types that its fields name. This also resolves their annotations before pickling."""
     if cls in (Message, Timer) or cls in types:
         return
+    if issubclass(cls, Message | Timer) and cls.__name__ in taken_names:
+        return
     types[cls] = None
+    for part in _field_parts(cls):
+        if _is_event_type(part) or is_record(part):
+            _add(part, types, taken_names)
+
+
+def _add_subclasses(types: dict[type, None]) -> None:
+    """Add the subclasses that the fields of these types can hold, unless their names are already in use.
+
+    A field of type `Message` can hold every message type in the process, including those of other labs and those that
+    a notebook has since redefined. The nodes never mention such a type, so it must not clash with one of theirs.
+    """
+    unvisited = list(types)
+    while unvisited:
+        for base in filter(_is_event_type, _field_parts(unvisited.pop())):
+            for subclass in with_subclasses(base):
+                if subclass not in types:
+                    known = len(types)
+                    _add(subclass, types, {cls.__name__ for cls in types if _is_event_type(cls)})
+                    unvisited += list(types)[known:]
+
+
+def _is_event_type(part: Any) -> bool:
+    return isinstance(part, type) and issubclass(part, Message | Timer)
+
+
+def _field_parts(cls: type[Any]) -> Iterator[Any]:
     for annotation in field_types(cls).values():
-        for part in _parts_of(annotation):
-            if isinstance(part, type) and issubclass(part, Message | Timer):
-                for subclass in with_subclasses(part):
-                    _add(subclass, types)
-            elif is_record(part):
-                _add(part, types)
+        yield from _parts_of(annotation)
 
 
 def _parts_of(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Iterator[Any]:

@@ -15,10 +15,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ds101 import Message, Mistake, Timer
+from ds101 import Message, Mistake, Node, Timer, on
+from ds101.gc_pause import gc_paused
 from ds101.model.code_transfer import dump
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import TypeRegistry, encode
+from ds101.model.type_discovery import discover_types
 
 
 class Color(enum.Enum):
@@ -460,3 +462,47 @@ def test_a_class_works_the_same_way_in_another_process():
     result = subprocess.run([sys.executable, "-c", script], input=data, capture_output=True, check=False)
     assert result.stderr == b""
     assert result.stdout == b"Local.name must be a str, but it is 3 (an int).\n"
+
+
+def test_an_empty_class_that_unpickling_left_behind_does_not_replace_the_real_one():
+    class Command(Message):
+        pass
+
+    class Skip(Command):
+        pass
+
+    class Carry(Message):
+        command: Command
+
+    with gc_paused():
+        cloudpickle.loads(dump(Skip))
+        assert len(Command.__subclasses__()) == 2
+        assert over_the_wire(Carry(Skip())) == Carry(Skip())
+
+
+def test_a_subclass_that_no_node_mentions_does_not_clash_with_a_type_of_theirs():
+    class Command(Message):
+        pass
+
+    def define_part():
+        class Part(Message):
+            pass
+
+        return Part
+
+    OldPart, Part = define_part(), define_part()  # noqa: N806
+
+    class Forgotten(Command):
+        part: OldPart
+
+    class Carry(Message):
+        command: Command
+
+    class Carrier(Node):
+        @on(Carry, Part)
+        def receive(self, message, sender):
+            pass
+
+    types = discover_types(Carrier)
+    assert types["Part"] is Part
+    assert types["Forgotten"] is Forgotten

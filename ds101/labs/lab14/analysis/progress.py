@@ -40,14 +40,16 @@ def check_availability(run: Run) -> CheckResult:
 def _check_audit(run: Run, audit: Audit) -> CheckResult:
     result = rules.MAJORITY_REPLIES.applied_to(available(run))
     groups = groups_among(run.classes)
-    if result.verdict is not Verdict.BROKEN or len(groups) == 1:
+    if result.verdict is not Verdict.BROKEN:
         return result
-    # Shrinking may have removed a move, so the audit may have connected other groups than the shard needs.
+    # Shrinking may have removed a move or a node, so the audit may not have connected the majorities that it needs.
     needed = _groups_needed(run, audit)
     for group in needed:
         connected = set(groups[group]) & set(audit.nodes)
         if 2 * len(connected) <= len(groups[group]):
             return inconclusive("The request needed a group that had no majority.")
+    if len(groups) == 1:
+        return result
     reason = f"Shard {shard_of(audit.unanswered)} needed no group other than {join_names(needed)}."
     return replace(result, headline=f"{result.headline} {reason}")
 

@@ -1,83 +1,55 @@
 """The adversary for a sharded store.
 
-The library's adversary attacks the replication within one group. This one attacks the handover between two groups,
-whose bugs need a fault or a request during the few milliseconds of a move. A trial is therefore a series of moves of a
-few shards, often there and back. Each move races with requests, is disrupted at a random point, and is followed by
-old requests and old messages. An *audit* then reads a shard through the only groups that it may depend on.
-
-Like the library's adversary, it never looks at a node's attributes or at the fields of its messages. It sends each
-request to all members of a group, so it does not need to know which one leads. The chances are not critical.
+The bugs of a handover between two groups need a fault or a request during the few milliseconds of a move. A trial is
+therefore a series of moves of a few shards, often there and back. Each move races with requests, is disrupted at a
+random point, and is followed by old requests and old messages. An *audit* then reads a shard through the only groups
+that it may depend on.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Iterable
-from contextlib import suppress
 from random import Random
 
 from ds101.labs.lab14.analysis.ownership import MoveStatus, responsible_groups
 from ds101.labs.lab14.given import SHARDS, Move, group_of, groups_among, initial_owner, shard_of
+from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.model import administrator_of, keys_of
 from ds101.simulation.crash_probe import CrashSite
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
-from ds101.trials.adversary.clients import Clients
 from ds101.trials.adversary.crashes import Crashes
-from ds101.trials.adversary.director import MAX_STALLS
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type
-from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Send, Timers, Wait
+from ds101.trials.script import AwaitReplies, Connect, Lose, Send, Wait
 from ds101.trials.script_player import Request, ScriptPlayer
 
 ROUND_TRIPS_PER_MOVE = 4  # Each group commits once, and they exchange two messages.
-MAX_ROUNDS = 3  # Outside an audit, a client gives up after asking all members this many times.
 MAX_REPLAYS_PER_NODE = 4
+REPEATED_REQUESTS = 3
 
 
-class StalledError(Exception):
-    """An audit has found the store unavailable, which ends the trial."""
-
-
-class ShardDirector:
-    """The adversary in one trial. It acts only by giving steps to the player.
-
-    Attributes:
-        observed: What this trial has shown about the nodes.
-    """
+class ShardDirector(BlindDirector):
+    """The adversary in one trial of several groups."""
 
     def __init__(self, service: Service, known: Knowledge, random: Random, player: ScriptPlayer) -> None:
-        self.observed = Knowledge(trials=1)
-        self._service = service
-        self._known = known
-        self._random = random
-        self._player = player
-        self._do = player.perform
-        self._nodes = tuple(service.names)
+        super().__init__(service, known, random, player)
         self._groups = groups_among(self._nodes)
-        self._unit = service.unit
-        self._round_trip = 2 * service.latency[1]
-        self._clients = Clients(service, random, player)
         self._crashes = Crashes(service.names, random.choice((0, 0, 2, 3)), random, known, self.observed)
         self._may_crash = False
         shards = random.sample(range(SHARDS), random.choice((1, 2, 2, 3)))
         self._keys = {shard: keys_of(shard)[: random.choice((1, 1, 2))] for shard in shards}
         self._moves: dict[int, list[Request]] = {shard: [] for shard in shards}
-        self._sent_within_group = Counter[str]()  # By sender, during the current move.
         self._types_between_groups: dict[str, None] = {}
-        player.on_send = self._observe_send
         player.on_site = self._crashes_at
 
-    def play(self) -> None:
-        """Direct the whole trial."""
+    def _attack(self) -> None:
         shards = list(self._moves)
-        self._do(Wait(self._unit))
-        with suppress(StalledError):
-            for _ in range(self._random.choice((1, 2, 3, 3, 4))):
-                # The first shard moves most often, because many bugs need a shard that returns to a group.
-                self._attack_move(self._random.choice((shards[0], shards[0], *shards)))
-            for shard in shards:
-                self._audit(shard, self._responsible(shard))
+        for _ in range(self._random.choice((1, 2, 3, 3, 4))):
+            # The first shard moves most often, because many bugs need a shard that returns to a group.
+            self._attack_move(self._random.choice((shards[0], shards[0], shards[0], *shards)))
+        for shard in shards:
+            self._audit_shard(shard)
 
     # One move
 
@@ -86,25 +58,33 @@ class ShardDirector:
             return
         source = self._owner(shard)
         target = self._next_owner(shard)
-        self._sent_within_group.clear()
-        for _ in range(self._random.choice((1, 1, 2))):
-            self._complete(self._clients.write(self._groups[source][0], self._key(shard)), [source])
-        if self._chance(0.2):
+        self._sent.clear()
+        self._write_at_owner(shard)
+        self._write_at_owner(self._random.choice(list(self._moves)))  # A client's requests may go to several groups.
+        # A group that has given this shard away before has old messages that look like those of this move.
+        is_repeated = len(self._moves[shard]) >= 2
+        if self._chance(0.6 if is_repeated else 0.15):
             self._cut_off(self._groups[target])
         elif self._chance(0.3) and self._types_between_groups:
             self._do(Lose((self._random.choice(list(self._types_between_groups)),)))
         self._may_crash = True
         move = self._begin_move(shard, target)
         self._race(shard, source)
+        if is_repeated and self._chance(0.7):
+            self._do(Wait(2 * self._round_trip))
+            for type_name in list(self._types_between_groups):
+                self._replay_between_groups(source, type_name)
         for _ in range(self._random.choice((0, 1, 1, 2))):
             self._disrupt(source, target)
             self._use_meanwhile(shard, source, target)
         self._may_crash = False
         self._restart_crashed_nodes()
         if self._chance(0.3):  # The administrator stops retrying, so the groups must finish the move on their own.
-            self._audit(shard, self._responsible(shard))
-        # This leaves the faults in place if it can, so the next move may begin before the source knows of this one.
-        self._complete(move, [source, target])
+            self._audit_shard(shard)
+        if self._is_moving(shard):
+            # This leaves the faults in place, so the next move may begin before the source knows of this one.
+            self._ask(move, self._members([source, target]))
+            self._complete(move, self._members([source, target]))
         if self._finish_move(shard):
             self._examine(shard, source)
 
@@ -118,12 +98,12 @@ class ShardDirector:
         return self._random.choice([group for group in self._groups if group != owner])
 
     def _begin_move(self, shard: int, target: str) -> Request:
-        source = self._owner(shard)
+        first, *others = self._groups[self._owner(shard)]
         move = Move(administrator_of(shard), len(self._moves[shard]) + 1, shard, target)
-        self._do(Send(self._groups[source][0], move.client, move.number, move))
+        self._do(Send(first, move.client, move.number, move))
         request = self._player.latest[move.client]
         self._moves[shard].append(request)
-        self._ask(request, self._groups[source][1:])
+        self._ask(request, others)
         return request
 
     def _race(self, shard: int, source: str) -> None:
@@ -147,10 +127,9 @@ class ShardDirector:
         members = self._groups[group]
         tactic = self._random.choice(("restart", "depose", "depose", "cut off", "replay"))
         if tactic == "restart":
-            for node in members:
-                self._do(Restart(node))
+            self._restart(members)
         elif tactic == "depose":
-            self._cut_off([max(members, key=lambda node: self._sent_within_group[node])])
+            self._cut_off([self._busiest(members)])
             self._do(Wait(self._unit * self._random.choice((0.1, 1.2, 1.2))))
         elif tactic == "cut off":
             self._cut_off(members)
@@ -159,8 +138,6 @@ class ShardDirector:
 
     def _use_meanwhile(self, shard: int, source: str, target: str) -> None:
         """Use the moving shard at both groups, and check that the move does not hold up other shards."""
-        if self._chance(0.3):
-            self._replay_between_groups(source)
         for group in (target, source):
             if self._chance(0.6):
                 self._use(shard, group)
@@ -170,20 +147,19 @@ class ShardDirector:
             other = self._random.choice(others)
             if len(self._groups) > 2 and not self._is_moving(other) and self._chance(0.5):
                 self._begin_move(other, self._random.choice([group for group in self._groups if group != target]))
-            self._audit(other, self._responsible(other))
+            self._audit_shard(other)
 
     def _examine(self, shard: int, source: str) -> None:
-        """Write at the new owner, and then try to bring back the shard's past."""
-        owner = self._owner(shard)
+        """Write at the new owner, and then try to bring back the past."""
+        if self._chance(0.4):  # Any of these replies may have been lost.
+            self._repeat(list(self._player.latest.values())[-2 * REPEATED_REQUESTS :])
         if self._chance(0.25):  # The reply to a move promises that the source is no longer needed.
-            self._audit(shard, [owner])
+            self._audit_shard(shard)
         earlier = [request for request in self._clients.requests if shard_of(request.message) == shard]
         if self._chance(0.8):
-            self._complete(self._clients.write(self._groups[owner][0], self._key(shard)), [owner])
+            self._write_at_owner(shard)
         if self._chance(0.6):
-            for request in self._random.sample(earlier, min(len(earlier), 3)):
-                self._ask(request, self._members(self._random.choice(([owner], [owner], self._groups))))
-            self._do(Wait(ROUND_TRIPS_PER_MOVE * self._round_trip))
+            self._repeat(self._random.sample(earlier, min(len(earlier), REPEATED_REQUESTS)))
         for group in self._groups:
             if self._chance(0.45):
                 self._replay_between_groups(group)
@@ -196,63 +172,39 @@ class ShardDirector:
     def _finish_move(self, shard: int) -> bool:
         """Insist on the shard's latest move if that has no reply yet, and return whether it has one now."""
         if self._is_moving(shard):
-            move = self._moves[shard][-1]
-            self._insist([move], self._members(self._responsible(shard)))
+            self._insist(self._moves[shard][-1:], self._members(self._responsible(shard)))
             self._heal()
         return not self._is_moving(shard)
 
     # Requests
 
     def _use(self, shard: int, group: str) -> None:
-        """Send all members of a group a new read or write."""
-        first, *others = self._groups[group]
-        if self._chance(0.5):
-            request = self._clients.read(first, self._key(shard))
-        else:
-            request = self._clients.write(first, self._key(shard))
-        self._ask(request, others)
+        self._read_or_write(self._groups[group], self._key(shard))
 
-    def _ask(self, request: Request, nodes: Iterable[str]) -> None:
-        for node in nodes:
-            self._clients.retry(node, request)
+    def _write_at_owner(self, shard: int) -> None:
+        members = self._groups[self._owner(shard)]
+        self._complete(self._write(members, self._key(shard)), members)
 
-    def _complete(self, request: Request, groups: Iterable[str]) -> None:
-        """Give a request a few chances to get its reply, without ending any fault."""
-        for _ in range(MAX_ROUNDS):
-            if request.answered_at is None:
-                self._ask(request, self._members(groups))
-                self._do(AwaitReplies(self._unit / 3))
-            if request.answered_at is None:  # The group may be electing a leader.
-                self._do(Wait(self._unit / 3))
+    def _repeat(self, requests: Iterable[Request]) -> None:
+        """Send earlier requests again, usually to the group that now owns their shard."""
+        for request in requests:
+            if self._chance(0.7):
+                self._ask(request, self._groups[self._owner(shard_of(request.message))])
+            else:
+                self._ask(request, self._nodes)
+        self._do(Wait(ROUND_TRIPS_PER_MOVE * self._round_trip))
 
-    def _audit(self, shard: int, groups: Collection[str]) -> None:
-        """Read a shard while only a majority of each of these groups is connected."""
+    def _audit_shard(self, shard: int) -> None:
+        """Read a shard while only a majority of each group that it may depend on is connected."""
+        groups = self._responsible(shard)
         nodes = self._members(groups)
         if self._chance(0.6):
             left_out = [self._random.choice(self._groups[group]) for group in groups]
             nodes = tuple(node for node in nodes if node not in left_out)
-        self._do(Connect(nodes))
-        if self._chance(0.3):  # Now the replies can come only from storage.
-            for node in nodes:
-                self._do(Restart(node))
-        reads = [self._clients.read(nodes[0], key) for key in self._keys[shard]]
-        for read in reads:
-            self._ask(read, nodes[1:])
-        self._do(AwaitReplies(self._unit / 3))
-        self._insist(reads, nodes)
+        self._audit(nodes, self._keys[shard])
         if self._is_moving(shard) and self._chance(0.5):
-            self._insist([self._moves[shard][-1]], nodes)
+            self._insist(self._moves[shard][-1:], nodes)
         self._heal()
-
-    def _insist(self, requests: list[Request], nodes: tuple[str, ...]) -> None:
-        if self._known.stalls < MAX_STALLS:
-            clients = tuple(request.client for request in requests)
-            may_crash, self._may_crash = self._may_crash, False  # The step promises a period without faults.
-            self._do(InsistInGroups(self._service.deadline, nodes, clients))
-            self._may_crash = may_crash
-        if self._player.is_stalled:
-            self.observed.stalls += 1
-            raise StalledError
 
     # Faults
 
@@ -260,22 +212,11 @@ class ShardDirector:
         """Separate these nodes from all others. Clients can still reach them."""
         self._do(Connect(tuple(nodes)))
 
-    def _heal(self) -> None:
-        self._do(Connect(self._nodes))
-        self._do(Timers(self._nodes))
-        self._do(Lose(()))
-        self._restart_crashed_nodes()
-
-    def _restart_crashed_nodes(self) -> None:
-        for node in self._nodes:
-            if self._player.world.condition(node) == "crashed":
-                self._do(Restart(node))
-
-    def _replay_between_groups(self, group: str) -> None:
+    def _replay_between_groups(self, group: str, type_name: str = "") -> None:
         """Deliver old messages of one type from other groups again, so that no other type repairs their damage."""
         if not self._types_between_groups:
             return
-        type_name = self._random.choice(list(self._types_between_groups))
+        type_name = type_name or self._random.choice(list(self._types_between_groups))
         for node in self._groups[group]:
             replays = replays_of_every_type(self._player, node, self._random)
             chosen = [replay for replay in replays if replay.type == type_name and group_of(replay.src) != group]
@@ -283,17 +224,16 @@ class ShardDirector:
                 self._do(replay)
         self._do(Wait(2 * self._round_trip))
 
-    # Observations and random choices
-
-    def _observe_send(self, envelope: Envelope, _trigger: str) -> None:
-        if group_of(envelope.src) == group_of(envelope.dst):
-            self._sent_within_group[envelope.src] += 1
-        else:
-            self._types_between_groups[envelope.type] = None
-
     def _crashes_at(self, node: str, site: CrashSite) -> bool:
         self._crashes.observe(node, site)
-        return self._may_crash and self._crashes.is_due(site)
+        return self._may_crash and not self._is_insisting and self._crashes.is_due(site)
+
+    # Observations
+
+    def _observe_send(self, envelope: Envelope, trigger: str) -> None:
+        super()._observe_send(envelope, trigger)
+        if group_of(envelope.src) != group_of(envelope.dst):
+            self._types_between_groups[envelope.type] = None
 
     def _responsible(self, shard: int) -> list[str]:
         moves = [MoveStatus(move.message.target, move.answered_at is not None) for move in self._moves[shard]]
@@ -312,9 +252,3 @@ class ShardDirector:
 
     def _key(self, shard: int) -> str:
         return self._random.choice(self._keys[shard])
-
-    def _chance(self, probability: float) -> bool:
-        return self._random.random() < probability
-
-    def _up_to(self, seconds: float) -> float:
-        return round(self._random.uniform(0, seconds), 6)
