@@ -31,11 +31,12 @@ moving_shard()
 # | `Reply(value)` | The request has been executed. For all three operations, `value` is what the key had **just before**, or `None` if it had no value. For `Move`, it is `None`. |
 # | `Redirect()` | The client should try another node. The request may still be executed. |
 #
-# Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, which your
-# handler receives as the sender. Any node may respond to that address, and only the first response counts. A node may
-# also stay silent.
+# Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, a string
+# that your handler receives as the sender. Any node may respond to that address, and only the first response counts. A
+# node may also stay silent. A run has at most a few dozen keys and clients.
 #
-# Your classes extend `Replica`, which is a `Node` with these additions:
+# Your classes extend `Replica`, which is a `Node`. Besides `self.id`, `self.send(to, message)`, `self.storage`,
+# `self.set_timer(timer, after)`, `self.cancel_timer(timer)`, `self.now()` and `self.random`, it has these names:
 #
 # | Name | Description |
 # |---|---|
@@ -98,8 +99,8 @@ from ds101.labs.lab14 import (
 # - *Linearizability.* Each request is executed exactly once, at one instant between its first transmission and its
 #   first `Reply`. A request without a `Reply` may take effect at any later time, or never. Any `Reply` can be lost, so
 #   until a client sends its next request, every `Reply` to its `Put` or `CompareAndSet` must have the same value.
-# - *Availability.* If a majority of the nodes is running and connected, a client that tries them in turn gets a `Reply`
-#   within 60 simulated seconds.
+# - *Availability.* If a majority of the nodes is running and connected, and any others are down or cut off entirely, a
+#   client that tries that majority in turn gets a `Reply` within 60 simulated seconds.
 # - *Bounded state.* With the same clients and keys, a node's attributes and storage never grow beyond 1.5 times their
 #   peak size during the first 100 requests, even if another node is down.
 
@@ -504,7 +505,7 @@ check("lab14", Store, seed=seed, size=size)
 # </details>
 # <details><summary>Hint 3</summary>
 #
-# What happens if a leader can send but not receive?
+# What does a node need from a snapshot besides the values?
 # </details>
 
 # %% [markdown]
@@ -661,6 +662,7 @@ check("lab14", FastStore, seed=seed, size=size)
 #   must not leave its shard unavailable.
 # - *Deletion of moved shards.* After a `Move` has its `Reply`, the source deletes the shard's values. No node of the
 #   source may have them, even in a log, after 10 seconds without faults and then 100 more writes to its other shards.
+#   A cached `Reply` may keep one.
 
 
 # %% nbgrader={"grade": false, "grade_id": "sharded-store", "locked": false, "schema_version": 3, "solution": true, "task": false}
@@ -793,7 +795,7 @@ check("lab14", ShardedStore, seed=seed, size=size)
 #
 # This cell runs your `ShardedStore` as six processes. It sells a seat, moves the seat's shard from group `a` to group
 # `b`, kills all of `a`, and tries to sell the seat again. `ask` tries each node in turn, and returns the name of the
-# node that replied and the value of the `Reply`.
+# node at which it succeeded and the value of the `Reply`.
 #
 # **Predict.** What does the second customer get? What would happen if you killed `a` before the move?
 

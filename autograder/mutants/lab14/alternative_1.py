@@ -10,7 +10,13 @@ from dataclasses import dataclass, field, replace
 from ds101 import Message, Timer, on
 from ds101.labs.lab14 import SHARDS, Get, Move, Put, Redirect, Replica, Reply, Request, shard_of
 
-Batch = tuple[Message, ...]  # The commands of one slot. An empty batch fills a gap.
+
+class Step(Message):
+    """The base class of the commands that come from the nodes themselves."""
+
+
+Command = Request | Step
+Batch = tuple[Command, ...]  # The commands of one slot. An empty batch fills a gap.
 
 
 @dataclass
@@ -89,7 +95,7 @@ class HeartbeatReply(Message):
 
 
 class Forward(Message):
-    command: Message
+    command: Command
     address: str | None
 
 
@@ -267,7 +273,7 @@ class Store(Replica):
     def on_request(self, request: Request, sender: str) -> None:
         self.route(request, sender)
 
-    def route(self, command: Message, address: str | None = None) -> None:
+    def route(self, command: Command, address: str | None = None) -> None:
         """Get a command to the leader. Only a client's request has an address."""
         self.submit(command, address)
         if self.leader != self.id:
@@ -277,7 +283,7 @@ class Store(Replica):
     def on_forward(self, forward: Forward, sender: str) -> None:
         self.submit(forward.command, forward.address)  # A second hop could send the command around in a circle.
 
-    def submit(self, command: Message, address: str | None) -> None:
+    def submit(self, command: Command, address: str | None) -> None:
         if address is not None:
             latest, _ = self.waiting.get(command.client, (command, address))
             if command.number < latest.number:
@@ -286,11 +292,11 @@ class Store(Replica):
         if self.is_leader and not self.is_in_flight(command):
             self.admit(command)
 
-    def is_in_flight(self, command: Message) -> bool:
+    def is_in_flight(self, command: Command) -> bool:
         proposed = [accept.batch for accept, _ in self.proposals.values()]
         return any(command in batch for batch in self.queue + proposed)
 
-    def admit(self, command: Message) -> None:
+    def admit(self, command: Command) -> None:
         self.queue.append((command,))
         self.propose()
 
@@ -450,10 +456,10 @@ class FastStore(Store):
         self.renewed_at = float("-inf")
         self.grants: dict[str, float] = {}  # When each follower's grant ends, on this node's clock.
         self.reads: dict[str, tuple[Get, float]] = {}  # Each client's unanswered read and when it arrived.
-        self.batch: list[Message] = []
+        self.batch: list[Command] = []
         self.cancel_timer(BatchDue())
 
-    def admit(self, command: Message) -> None:
+    def admit(self, command: Command) -> None:
         if isinstance(command, Get):
             self.read(command)
         elif command not in self.batch:
@@ -568,14 +574,14 @@ class Pull(Message):
     epoch: int
 
 
-class Install(Message):
+class Install(Step):
     """The answer to a `Pull`, and the command with which the target takes over the shard."""
 
     index: int
     shard: Shard
 
 
-class Release(Message):
+class Release(Step):
     """The target's confirmation of a move, and the command with which the source deletes the shard."""
 
     index: int
@@ -604,13 +610,13 @@ class ShardedStore(Store):
     def is_leaving(self, index: int, epoch: int) -> bool:
         return self.shards[index].is_leaving and self.shards[index].epoch == epoch
 
-    def admit(self, command: Message) -> None:
+    def admit(self, command: Command) -> None:
         if isinstance(command, Request) and not self.owns(command):
             self.respond(command, Redirect())
         else:
             super().admit(command)
 
-    def execute(self, command: Message) -> None:
+    def execute(self, command: Command) -> None:
         if isinstance(command, Install):
             if command.shard.epoch > self.shards[command.index].epoch:
                 self.shards[command.index] = replace(command.shard.copy(), is_leaving=False)
