@@ -13,12 +13,13 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from random import Random
 
+from ds101.labs.lab14.scenarios.model import MAX_CLOCK_OFFSET
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
 from ds101.trials.adversary.clients import Clients
 from ds101.trials.adversary.director import MAX_STALLS
 from ds101.trials.adversary.knowledge import Knowledge
-from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Timers, Wait
+from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Skew, Timers, Wait
 from ds101.trials.script_player import Request, ScriptPlayer
 
 MAX_ROUNDS = 3  # Outside an audit, a client gives up after asking all members this many times.
@@ -47,11 +48,14 @@ class BlindDirector(ABC):
         self._round_trip = 2 * service.latency[1]
         self._clients = Clients(service, random, player)
         self._sent: list[Envelope] = []  # A tactic clears this list to see what the nodes send next.
+        self._latest_send = 0  # The number of the event in which a node last sent a message.
         self._is_insisting = False  # No fault may begin meanwhile.
         player.on_send = self._observe_send
 
     def play(self) -> None:
         """Direct the whole trial."""
+        for node in self._nodes:
+            self._do(Skew(node, self._up_to(MAX_CLOCK_OFFSET)))
         self._do(Wait(self._unit))  # This is time for a first election.
         with suppress(StalledError):
             self._attack()
@@ -129,6 +133,7 @@ class BlindDirector(ABC):
 
     def _observe_send(self, envelope: Envelope, _trigger: str) -> None:
         self._sent.append(envelope)
+        self._latest_send = envelope.number
         self.observed.messages[envelope.type] += 1
 
     def _chance(self, probability: float) -> bool:

@@ -15,6 +15,7 @@ from ds101.labs.lab14.given import SHARDS, CompareAndSet, Get, Move, Put, Reques
 from ds101.labs.lab14.scenarios.model import (
     AUDITOR,
     COMPACTION_THRESHOLDS,
+    MAX_CLOCK_OFFSET,
     UNIT,
     administrator_of,
     draw_grouped_nodes,
@@ -32,7 +33,6 @@ from ds101.world.faults import ANY
 
 LATENCY = (0.002, 0.008)
 CLIENT_DEADLINE = 12 * UNIT  # Only the auditor has to get its replies, so the other clients give up sooner.
-MAX_CLOCK_OFFSET = 100.0
 UNUSUAL_VALUE_CHANCE = 0.2
 UNUSUAL_VALUES = ("", "", "None")
 FAULTS = (

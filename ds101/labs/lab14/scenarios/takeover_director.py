@@ -58,7 +58,7 @@ class TakeoverDirector(BlindDirector):
     def _takeover(self, leader: str) -> str:
         """Let a majority replace the leader, attack both sides, and return the node that seems to lead now."""
         successors = self._majority_without(leader)
-        cut_at = max((sent.number for sent in self._sent), default=0)
+        cut_at = self._latest_send
         types = tuple(dict.fromkeys(sent.type for sent in self._sent))
         self._do(Connect(successors))
         self._do(Timers(successors))  # The leader's timers are late, so it cannot resign.
@@ -80,13 +80,12 @@ class TakeoverDirector(BlindDirector):
     def _interrupt_election(self, leader: str, successors: Group) -> None:
         """Hand the voters back to the old leader in the middle of an election, and then let the election finish."""
         self._read(successors, KEY)  # Some designs suspect the leader only when a client turns to another node.
-        self._sent.clear()
         for _ in range(self._random.choice((1, 2, 3))):
             self._do(AwaitLeader(2 * self._unit, successors, tuple(self._known.messages)))
         candidate = self._player.leader
-        if not candidate:
+        if candidate not in successors:
             return
-        latest = self._sent[-1].number
+        latest = self._latest_send
         self._bring_back(leader, [node for node in successors if node != candidate])
         self._do(Connect(successors))
         for node in successors:
