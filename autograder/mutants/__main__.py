@@ -27,7 +27,7 @@ from autograder.mutants.counterexample_search import regenerate
 from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.replay_lines import problems_with_report
 from autograder.mutants.runner import Outcome, Task, run_in_workers, worker_pool
-from autograder.mutants.score import MIN_CAUGHT, scores, seeded_sample
+from autograder.mutants.score import MIN_CAUGHT, UNSCORED_LABS, scores, seeded_sample
 from ds101.errors import Ds101Error
 from ds101.labs.own_labs import use_enclosing_course
 from ds101.labs.specification import Effort, display_name_of
@@ -151,6 +151,9 @@ def print_scores(lab_names: list[str], sample: int) -> int:
     """Print how many generated mutants are caught, list the survivors, and return the exit status."""
     console, too_few = Console(), False
     for lab in lab_names:
+        if lab in UNSCORED_LABS:
+            console.print(f"{lab} has no mutation score, because it grades only outcomes.", highlight=False)
+            continue
         table = Table(
             "Solution", "Mutants", "Caught", "Equivalent (excluded)", title=f"{lab}: generated mutants", highlight=False
         )

@@ -20,6 +20,8 @@ from ds101.labs.stages import judge_in_stages
 T = TypeVar("T")
 SIMULATION, IN_MEMORY = frozenset({"simulation"}), frozenset({"orders", "simulation"})
 MIN_CAUGHT = 0.98  # The share of the mutants that must be caught.
+# These labs grade only outcomes, which many small changes to a protocol never affect. Their score would mean nothing.
+UNSCORED_LABS = ("lab14",)
 
 
 @dataclass

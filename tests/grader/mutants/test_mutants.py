@@ -12,9 +12,10 @@ from autograder.mutants import Mutant, designs, equivalent_changes, labs, listed
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
 from autograder.mutants.runner import Task, report_on, run_in_workers
-from autograder.mutants.score import MIN_CAUGHT, SIMULATION, scores, stale, uncaught
+from autograder.mutants.score import MIN_CAUGHT, SIMULATION, UNSCORED_LABS, scores, stale, uncaught
 from ds101.draw.failure_summary import SHORT_RUN
 from ds101.labs.specification import find_lab
+from ds101.trials import script
 from ds101.trials.trial import NO_FAULTS
 from ds101.verdict import Verdict
 
@@ -34,6 +35,7 @@ NEEDS_A_FAULT = {
     "lab11": "volatile counter",
     "lab12": "restores only the term",
     "lab13": "vote not restored",
+    "lab14": "sessions not restored",
 }
 
 
@@ -63,8 +65,12 @@ def test_a_seeded_search_finds_a_bug_that_needs_a_fault(lab: str) -> None:
     stage, _, trial = simulated_trial(
         prop, parts, "{} {}: day {}".format(prop.title, *report.findings[prop.title].origin)
     )
-    assert trial.faults.steps
-    without_faults = simulated_line(prop, stage, replace(trial, faults=NO_FAULTS))
+    calm_trial = replace(trial, faults=NO_FAULTS)
+    if trial.script is not None:
+        steps = [step for step in trial.script.steps if not isinstance(step, script.Fault)]
+        calm_trial = replace(trial, script=trial.script.with_steps(steps))
+    assert calm_trial != trial
+    without_faults = simulated_line(prop, stage, calm_trial)
     assert replay(prop, parts, without_faults).verdict is not Verdict.BROKEN
 
 
@@ -107,7 +113,7 @@ def test_each_lab_has_enough_mutants(lab: str) -> None:
 
 @pytest.mark.cluster
 @pytest.mark.extended
-@pytest.mark.parametrize("lab", labs())
+@pytest.mark.parametrize("lab", [lab for lab in labs() if lab not in UNSCORED_LABS])
 def test_generated_mutants_are_caught(lab: str, count: Callable[[int, int], int]) -> None:
     lab_scores = list(islice(scores(lab, sample=count(1, 0)), count(1, 100)))
     missed = [f"{score.solution}, {change}" for score in lab_scores for change in score.missed]

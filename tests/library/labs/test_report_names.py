@@ -13,7 +13,7 @@ from ds101.labs.stages import investigation
 from ds101.labs.stages.replay import replay_run
 
 ROOT = Path(__file__).parents[3]
-LABS = [f"lab{number:02}" for number in range(2, 14)]
+LABS = [f"lab{number:02}" for number in range(2, 15)]
 # The classes of a lab, and those of its attributes and methods that cannot be mistaken for English words.
 DEFINITION = re.compile(r"^class (\w+)\(|self\.(\w*_\w*)|    def (\w*_\w*)\(", re.MULTILINE)
 HEADINGS = {"Logged", "Sent", "Stored"}  # These words of a lead are also names of classes.

@@ -65,7 +65,7 @@ class ShardDirector(BlindDirector):
         is_repeated = len(self._moves[shard]) >= 2
         if self._chance(0.6 if is_repeated else 0.15):
             self._cut_off(self._groups[target])
-        elif self._chance(0.3) and self._types_between_groups:
+        elif self._chance(0.5) and self._types_between_groups:
             self._do(Lose((self._random.choice(list(self._types_between_groups)),)))
         self._may_crash = True
         move = self._begin_move(shard, target)
@@ -158,12 +158,16 @@ class ShardDirector(BlindDirector):
         earlier = [request for request in self._clients.requests if shard_of(request.message) == shard]
         if self._chance(0.8):
             self._write_at_owner(shard)
+            # The source may not have heard that the move is over, and its copy is now stale.
+            for key in self._keys[shard]:
+                self._read(self._groups[source], key)
+            self._do(Wait(2 * self._round_trip))
         if self._chance(0.6):
             self._repeat(self._random.sample(earlier, min(len(earlier), REPEATED_REQUESTS)))
         for group in self._groups:
             if self._chance(0.45):
                 self._replay_between_groups(group)
-        if self._chance(0.6):  # A client may still believe that the source has the shard.
+        if self._chance(0.4):  # A client may still believe that the source has the shard.
             self._use(shard, source)
             self._do(Wait(2 * self._round_trip))
         if self._chance(0.4):
