@@ -26,9 +26,7 @@ MUTANTS = [
     *viewstamped_bugs.MUTANTS,
     mutant(
         "reads in the log: every read is stored like a write",
-        {
-            "        if not isinstance(command, Get):\n            super().propose": "        if True:\n            super().propose"
-        },
+        {"if not isinstance(command, Get):": "if True:"},
         CHEAP_READS,
     ),
     mutant(

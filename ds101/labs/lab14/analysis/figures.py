@@ -69,7 +69,7 @@ def measure_reads(run: Run) -> Measurement:
         Figure(writes / len(reads), "storage writes per read", MAX_WRITES_PER_READ),
         Figure(_median_milliseconds(reads), "ms of median latency", MAX_READ_MILLISECONDS),
     )
-    return Measurement(figures, _breakdown(_messages(run, end), len(reads), "read"))
+    return Measurement(figures, _describe_messages(_messages(run, end), len(reads), "read"))
 
 
 def measure_load(run: Run) -> Measurement:
@@ -80,7 +80,7 @@ def measure_load(run: Run) -> Measurement:
         Figure(messages.total() / len(requests), "messages per request", MAX_MESSAGES_PER_REQUEST),
         Figure(_median_milliseconds(requests), "ms of median latency", MAX_LOAD_MILLISECONDS),
     )
-    return Measurement(figures, _breakdown(messages, len(requests), "request"))
+    return Measurement(figures, _describe_messages(messages, len(requests), "request"))
 
 
 def measure_recovery(run: Run) -> Measurement:
@@ -98,7 +98,7 @@ def measure_recovery(run: Run) -> Measurement:
         Figure(1000 * recovery, "ms to recover, at the 90th percentile", MAX_RECOVERY_MILLISECONDS),
         Figure(messages.total() / idle_seconds, "messages per idle second", MAX_IDLE_MESSAGES_PER_SECOND),
     )
-    return Measurement(figures, _breakdown(messages, idle_seconds, "idle second"))
+    return Measurement(figures, _describe_messages(messages, idle_seconds, "idle second"))
 
 
 def _measured_requests(run: Run) -> list[Operation]:
@@ -125,7 +125,7 @@ def _messages(run: Run, end: Seconds) -> Counter[str]:
     return counts
 
 
-def _breakdown(messages: Counter[str], divisor: float, per: str) -> str:
+def _describe_messages(messages: Counter[str], divisor: float, per: str) -> str:
     shown = messages.most_common(MAX_TYPES_SHOWN)
     if others := messages.total() - sum(count for _, count in shown):
         shown.append(("others", others))
