@@ -6,10 +6,11 @@ and an error is raised.
 
 from __future__ import annotations
 
+import re
 import select
 import socket
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any, Literal, TypeVar
 
@@ -39,12 +40,31 @@ EXITED = "the sandboxed process exited in the middle of a step"
 UNSOLICITED_REPLY = "the sandboxed process sent a reply before it had received a request"
 SEPARATOR = "|"
 NODES = tuple(f"n{number}" for number in range(1, 10))  # Each node gets its own sandbox in each parallel world.
+NUMBERED_NODE = re.compile(r"n[0-9]+")
 ReplyT = TypeVar("ReplyT")
 
 
 def endpoint_for(path: str, solution: str) -> str:
     """Return the endpoint at which a sandbox serves a solution. It combines the socket path and the solution's name."""
     return f"{path}{SEPARATOR}{solution}"
+
+
+def sandbox_for(node: str, nodes: Iterable[str]) -> str:
+    """Return the member of `NODES` whose sandbox runs one of these nodes.
+
+    A node such as n2 has the sandbox of that name, and every ninth one shares it. Other nodes take the sandboxes that
+    remain, in alphabetical order.
+
+    >>> [sandbox_for(node, ["b1", "a1", "n1", "n11"]) for node in ("n1", "n11", "a1", "b1")]
+    ['n1', 'n2', 'n3', 'n4']
+    """
+    if NUMBERED_NODE.fullmatch(node):
+        return NODES[(int(node[1:]) - 1) % len(NODES)]
+    names = sorted(nodes)
+    taken = {sandbox_for(name, ()) for name in names if NUMBERED_NODE.fullmatch(name)}
+    free = [sandbox for sandbox in NODES if sandbox not in taken] or NODES
+    others = [name for name in names if not NUMBERED_NODE.fullmatch(name)]
+    return free[others.index(node) % len(free)]
 
 
 def sandbox_name(node: str, world: int) -> str:

@@ -7,7 +7,7 @@ judge keeps as bytes. In the other runtimes, an incarnation lives in the sandbox
 from __future__ import annotations
 
 import pickle
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from keyword import iskeyword
 from random import Random
 from struct import Struct
@@ -24,7 +24,7 @@ from autograder.inside.protocol import (
     Raised,
     RandomRequest,
 )
-from autograder.judge.connection import NODES, Connection, sandbox_name
+from autograder.judge.connection import Connection, sandbox_for, sandbox_name
 from autograder.judge.connection_cache import ask_from_state
 from autograder.judge.effects import apply_effects, quota
 from autograder.judge.errors import ProtocolError, to_local_error
@@ -64,12 +64,12 @@ class SandboxedNode(Node):
         ask(self, "start", b"{}", None)
 
     @classmethod
-    def _in_world(cls, number: int, name: str) -> type[Node]:
+    def _in_world(cls, number: int, name: str, nodes: Iterable[str]) -> type[Node]:
         """Return a subclass for one of several parallel worlds. Its sandbox starts now, so that no trial is delayed."""
         members = {"__module__": cls.__module__, "_world": number}
         subclass: type[SandboxedNode] = type(cls.__name__, (cls,), members)
         preload(__name__)  # Otherwise, every node process would import this module again after each crash.
-        Connection(_endpoint_of(subclass, name), "calls").close()
+        Connection(_endpoint_by_name(subclass, name, nodes), "calls").close()
         return subclass
 
     def __ds101_attributes__(self) -> dict[str, Any]:
@@ -132,7 +132,7 @@ def ask(node: SandboxedNode, event: str, body: bytes, sender: str | None) -> Non
     if (request.part, event) in _handlers_that_draw:
         request.random_words = _peek_words(node.random)
     if event == "start":
-        endpoint, context = _endpoint_of(node, node.id), node._context
+        endpoint, context = _endpoint_of(node), node._context
         if isinstance(context, SimulatedNode):
             _enter_simulation(context.network)
         new_incarnation = (
@@ -149,10 +149,12 @@ def ask(node: SandboxedNode, event: str, body: bytes, sender: str | None) -> Non
         raise to_local_error(done.raised)
 
 
-def _endpoint_of(node: SandboxedNode | type[SandboxedNode], name: str) -> str:
-    """Return the endpoint of a node's sandbox. With more than nine nodes, every ninth node shares the same sandbox."""
-    number = int(name.removeprefix("n"))
-    return dict(node._endpoints)[sandbox_name(NODES[(number - 1) % len(NODES)], node._world)]
+def _endpoint_of(node: SandboxedNode) -> str:
+    return _endpoint_by_name(type(node), node.id, (node.id, *node.peers))
+
+
+def _endpoint_by_name(cls: type[SandboxedNode], name: str, nodes: Iterable[str]) -> str:
+    return dict(cls._endpoints)[sandbox_name(sandbox_for(name, nodes), cls._world)]
 
 
 def _from_state(node: SandboxedNode, context: RecordingContext, event: str, body: bytes, sender: str | None) -> None:
@@ -162,7 +164,7 @@ def _from_state(node: SandboxedNode, context: RecordingContext, event: str, body
     request.state = node_vars[STATE].data if STATE in node_vars else b""
     request.storage, request.script = _stored(node), tuple(context.script)
     request.perturbed, request.keeps_order = context.perturbed, context.keeps_order
-    done = ask_from_state(_endpoint_of(node, node.id), request, Done)
+    done = ask_from_state(_endpoint_of(node), request, Done)
     for options in done.options[len(context.options) : MAX_CHOICES]:
         if not 1 < options <= MAX_CHOICES:
             raise ProtocolError(f"the sandboxed process reported an invalid choice among {options:,} options")

@@ -80,7 +80,11 @@ def _wait_for(futures: Iterable[Future[Any]]) -> None:
 def _prepare(nodes: Callable[[], Nodes], trial: Trial, slot: int) -> dict[str, type[Node]]:
     """Return a trial's node classes by name, assigning a sandbox to each stub of a sandboxed node."""
     classes = trial.classes(nodes())
-    return {name: getattr(cls, "_in_world", lambda *_, cls=cls: cls)(slot, name) for name, cls in classes.items()}
+    prepared = dict(classes)
+    for name, cls in classes.items():
+        if hasattr(cls, "_in_world"):
+            prepared[name] = cls._in_world(slot, name, classes)
+    return prepared
 
 
 class _OpenClusters:

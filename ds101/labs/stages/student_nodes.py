@@ -73,16 +73,11 @@ class Measured(Message):
     __ds101_shown_as__ = ("state", "size")
 
 
-def pickled_state(node: Node) -> bytes:
-    """Return a node's attributes and storage as one pickle."""
-    return bytes(cloudpickle.dumps((attributes_of(node), dict(node.storage))))
-
-
-def measurable(part: type[Node]) -> type[Node]:
-    """Return a subclass that also replies to `Measure`."""
+def measurable(part: type[Node], pickled: Callable[[Any], bytes] = cloudpickle.dumps) -> type[Node]:
+    """Return a subclass that also replies to `Measure`, with the length of its state under `pickled`."""
 
     @on(Measure)
     def measure(self: Any, _: Measure, sender: str) -> None:
-        self.send(sender, Measured(len(pickled_state(self))))
+        self.send(sender, Measured(len(pickled((attributes_of(self), dict(self.storage))))))
 
     return type(part.__name__, (part,), {"_measure": measure, "_is_measured": True, "__module__": part.__module__})

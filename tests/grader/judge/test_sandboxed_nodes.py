@@ -73,6 +73,16 @@ def test_the_trace_is_identical_when_nodes_share_sandboxes(pool: Any) -> None:
     assert trace_with_faults(pool("lab13", store)["Store"], 1, n=12).text() == trace_with_faults(store, 1, n=12).text()
 
 
+def test_nodes_may_have_any_names(pool: Any) -> None:
+    def trace_of(node: type[Node]) -> str:
+        with Simulation(dict.fromkeys(["west", "n2", "a1"], node), seed=1) as world:
+            world.wait(1.0)
+            return world.trace.text()
+
+    store = reference("lab13")[2]
+    assert trace_of(pool("lab13", store)["Store"]) == trace_of(store)
+
+
 def test_the_adversary_makes_the_same_decisions_against_sandboxed_nodes(pool: Any) -> None:
     def lines(parts: Any) -> Iterator[str]:
         for trial in islice(COMPACT_ADVERSARY.trials(Random(1), 1), 10):

@@ -6,9 +6,10 @@ from collections.abc import Callable
 from typing import Any
 
 from ds101.labs.specification import Parts
-from ds101.labs.stages.student_nodes import configured, measurable, pickled_state, with_settings
+from ds101.labs.stages.student_nodes import configured, measurable, with_settings
+from ds101.model.code_transfer import dump_without_classes
 from ds101.model.messages import Message
-from ds101.model.node import Node, on
+from ds101.model.node import Node, attributes_of, on
 from ds101.trials.trial import Classes, Nodes, Settings
 
 
@@ -29,9 +30,12 @@ def _inspectable(part: type[Node]) -> type[Node]:
 
     @on(SearchState)
     def search(self: Any, request: SearchState, sender: str) -> None:
-        self.send(sender, StateSearched(request.text.encode() in pickled_state(self)))
+        state = dump_without_classes((attributes_of(self), dict(self.storage)))
+        self.send(sender, StateSearched(request.text.encode() in state))
 
-    return type(part.__name__, (measurable(part),), {"_search_state": search, "__module__": part.__module__})
+    # The definitions of the student's classes would outweigh the data, and so would hide its growth.
+    measured = measurable(part, dump_without_classes)
+    return type(part.__name__, (measured,), {"_search_state": search, "__module__": part.__module__})
 
 
 def nodes_of(part: str) -> Callable[[Parts], Nodes]:
