@@ -9,7 +9,7 @@ from ds101.trials.script import Connect, Insist, Redeliver, Restart, Script, Sen
 
 
 def without_one_piece(script: Script) -> Iterator[Script]:
-    """Yield scripts that lack the end, all steps of a kind, the beginning, one partition's steps, or a client."""
+    """Yield scripts that lack the end, a kind of step, one node's requests, the beginning, a partition or a client."""
     steps = script.steps
     starts = [index for index, step in enumerate(steps) if isinstance(step, Connect)]
     periods = list(pairwise([*starts, len(steps)]))
@@ -17,10 +17,14 @@ def without_one_piece(script: Script) -> Iterator[Script]:
     pieces: list[range | list[int]] = [range(begin, len(steps)) for begin in late_starts]
     for kind in (Redeliver, Restart, Skew, Insist):
         pieces.append([index for index, step in enumerate(steps) if isinstance(step, kind)])
+    sends = {index: step for index, step in enumerate(steps) if isinstance(step, Send)}
+    if len(sends) > 2 * script.requests:  # The requests went to several nodes at once, and one of them is often enough.
+        for node in dict.fromkeys(send.node for send in sends.values()):
+            pieces.append([index for index, send in sends.items() if send.node == node])
     # Many failures need none of the earlier history, so the longest beginning is tried first.
     pieces += [range(begin) for begin in reversed(starts[1::2])]
     pieces += [range(begin, end) for begin, end in reversed(periods)]
-    for client in dict.fromkeys(step.client for step in steps if isinstance(step, Send)):
-        pieces.append([index for index, step in enumerate(steps) if isinstance(step, Send) and step.client == client])
+    for client in dict.fromkeys(send.client for send in sends.values()):
+        pieces.append([index for index, send in sends.items() if send.client == client])
     for piece in filter(None, pieces):
         yield script.with_steps(step for index, step in enumerate(steps) if index not in piece)

@@ -29,6 +29,7 @@ from ds101.trials.trial import Nodes
 from ds101.trials.truncation import excerpt, truncate_at_violation
 
 MAX_SHRINK_WORK, MAX_SHRINK_RUNS = 100_000, 400  # The work is counted in events, and takes a few seconds.
+LONG_SCRIPT_STEPS, LONG_SCRIPT_FACTOR = 150, 4
 FLOOD_EVENTS = 50_000  # A run with at least this many events counts as a message flood.
 FLOOD_EVENTS_SHOWN = 200
 
@@ -55,7 +56,7 @@ class TrialFailure(Failure):
         if self.is_slow:
             return explain_run(prop, result, self._slow_run(nodes, self.run).trace, self.replay_line(prop), classes)
         check = same_failure(prop, self.run)
-        with ShrinkBudget(MAX_SHRINK_WORK, MAX_SHRINK_RUNS) as budget:
+        with ShrinkBudget(self._shrink_work(), MAX_SHRINK_RUNS) as budget:
             shrunk = self.shrink(prop, nodes, check, budget)
         if shrunk:
             line = ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, shrunk.line())
@@ -63,6 +64,12 @@ class TrialFailure(Failure):
         run = self.run if prop.is_liveness else truncate_at_violation(self.run, check)
         result = self._unshrunk_result(result, partial(check, run))
         return explain_run(prop, result, run.trace, self.replay_line(prop), classes)
+
+    def _shrink_work(self) -> int:
+        """Return the budget for shrinking. A script with hundreds of steps needs more, because its runs are long."""
+        if self.source.script is None or len(self.source.script.steps) < LONG_SCRIPT_STEPS:
+            return MAX_SHRINK_WORK
+        return LONG_SCRIPT_FACTOR * MAX_SHRINK_WORK
 
     @abstractmethod
     def shrink(self, prop: Property, nodes: Nodes, check: Check, budget: ShrinkBudget) -> Counterexample | None:
