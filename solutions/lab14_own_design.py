@@ -1,9 +1,8 @@
 # %% [markdown]
 # ## The story
 #
-# Mara's box office has become a ticket agency for a whole country. Her store from lab13 never loses a sale, but every
-# look at a seat map is written to five disks, and one group of servers has to hold every seat. She asks you for a new
-# store, and she does not care how it works.
+# Mara's box office has become a national ticket agency. Her store from lab13 never loses a sale, but every read is
+# written to five disks, and one group of servers holds every seat. She asks you for a new store.
 #
 # *Can you design a replicated store yourself, make it fast, and spread it over several groups of servers?*
 #
@@ -28,7 +27,7 @@ moving_shard()
 # | `Put(client, number, key, value)` | Set the key to `value`. |
 # | `CompareAndSet(client, number, key, expected, value)` | Set the key to `value` if its value is `expected`, and otherwise change nothing. `expected=None` means that the key has no value. |
 # | `Move(client, number, shard, target)` | Make the group `target` the owner of the shard. This occurs only in task 3. |
-# | `Reply(value)` | The request has been executed. For all three operations, `value` is what the key had **just before**, or `None` if it had no value. For `Move`, it is `None`. |
+# | `Reply(value)` | The request has been executed. For all three operations, `value` is what the key had **just before**, or `None` if it had no value. For `Move`, it is ignored. |
 # | `Redirect()` | The client should try another node. The request may still be executed. |
 #
 # Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, a string
@@ -44,7 +43,7 @@ moving_shard()
 # | `self.group`, `self.groups` | The name of this node's group, and a dict with the members of each group. |
 # | `self.initial_owner(shard)` | The name of the group that owns a shard until its first move. |
 # | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | Suggested times: `(0.3, 0.6)` and `0.1` seconds. You may change or ignore them. |
-# | `self.MOST_ENTRIES` | If you keep a log, compact it when it has more executed commands than this. The default is 20, and the checks lower it as far as 1 to test your snapshots. |
+# | `self.MOST_ENTRIES` | If you keep a log, we suggest compacting it when it has more executed commands than this. The default is 20, and the checks lower it as far as 1 to test your snapshots. |
 #
 # Define a message as a subclass of `Message` with annotated fields, and a timer as a subclass of `Timer`.
 # Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in lab00. You may import `Log` from lab13,
@@ -69,7 +68,7 @@ moving_shard()
 # The checks know nothing about your protocol. An adversary partitions the network, crashes nodes after their storage
 # writes, delays timers and replays old messages. Other trials use random faults, in the simulation and on real
 # processes. The checks judge only what clients see, exceptions, and measured costs. A simulated run must stay below
-# 100,000 events and 20 MB of messages, so do not poll every millisecond.
+# 100,000 events and 20 MB of messages, so do not poll more often than every 20 ms.
 #
 # **A pass is evidence and not proof.** It means that your store survived a few hundred trials. Grading runs more of
 # them with other seeds, so a rare bug can pass here and fail there. Before you submit, add `seeds=5` to each `check`.
@@ -101,8 +100,8 @@ from ds101.labs.lab14 import (
 #   until a client sends its next request, every `Reply` to its `Put` or `CompareAndSet` must have the same value.
 # - *Availability.* If a majority of the nodes is running and connected, and any others are down or cut off entirely, a
 #   client that tries that majority in turn gets a `Reply` within 60 simulated seconds.
-# - *Bounded state.* With the same clients and keys, a node's attributes and storage never grow beyond 1.5 times their
-#   peak size during the first 100 requests, even if another node is down.
+# - *Bounded state.* With the same clients and keys, a node's attributes and storage never exceed their peak size in
+#   the first 100 requests by 50% or by 20 kB, even if another node is down.
 
 # %% nbgrader={"grade": false, "grade_id": "store", "locked": false, "schema_version": 3, "solution": true, "task": false}
 # Define your messages and timers here.
@@ -518,7 +517,7 @@ check("lab14", Store, seed=seed, size=size)
 # |---|---|---|
 # | Cheap reads | One client reads from three nodes. | A median latency of 30 ms, and 0.1 storage writes per read on all nodes together |
 # | Few messages under load | 32 clients alternate between reads and writes at five nodes. | A median latency of 50 ms, and 2 messages between nodes per request |
-# | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time between two writes. | 25 messages per idle second, and 200 ms from the crash to the second write's `Reply`, for 90% of the crashes |
+# | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time 30 ms after a write began. | 25 messages per idle second, and 200 ms from the crash to the next write's `Reply`, for 90% of the crashes |
 #
 # In the benchmarks, every message takes 5 ms, and handlers and storage take no time. A client begins at the node
 # where its last request succeeded. It tries the next node at once if that one is down or sends `Redirect`, and otherwise

@@ -70,7 +70,7 @@ def _add_subclasses(types: dict[type, None]) -> None:
     """Add the subclasses that the fields of these types can hold, unless their names are already in use.
 
     A field of type `Message` can hold every message type in the process, including those of other labs and those that
-    a notebook has since redefined. The nodes never mention such a type, so it must not clash with one of theirs.
+    a notebook has since redefined. The nodes never mention such a type, so it must not clash with a type that they use.
     """
     unvisited = list(types)
     while unvisited:

@@ -54,13 +54,6 @@ class Restart(_Step, frozen=True):
     node: str
 
 
-class Skew(_Step, frozen=True):
-    """Set a node's clock ahead of true time."""
-
-    node: str
-    offset: Seconds
-
-
 class CrashAt(_Step, frozen=True):
     """Crash a node when it reaches a `CrashSite`, after it has passed that site `skip` times. This ends any wait."""
 
@@ -125,7 +118,7 @@ class InsistInGroups(Insist, frozen=True):
     """Insist at nodes that need not be a majority of all nodes. The check has to decide whether they owed a reply."""
 
 
-Fault = Connect | Timers | Lose | Restart | Skew | CrashAt | Redeliver
+Fault = Connect | Timers | Lose | Restart | CrashAt | Redeliver
 Step = Fault | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
 
 

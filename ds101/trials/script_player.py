@@ -127,8 +127,6 @@ class ScriptPlayer:
                 self._lose(types)
             case steps.Restart(node):
                 self._restart(node)
-            case steps.Skew(node, offset) if node in self.world.nodes:
-                self.world.skew(node, offset)
             case steps.CrashAt(node, site, skip):
                 self._planned_crashes[node, CrashSite(*site)] = skip
             case steps.Redeliver():

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from ds101.trials.script import Connect, Insist, Redeliver, Restart, Script, Send, Skew
+from ds101.trials.script import Connect, Insist, Redeliver, Restart, Script, Send
 
 
 def without_one_piece(script: Script) -> Iterator[Script]:
@@ -15,7 +15,7 @@ def without_one_piece(script: Script) -> Iterator[Script]:
     periods = list(pairwise([*starts, len(steps)]))
     late_starts = starts[len(starts) // 2 :: 2]
     pieces: list[range | list[int]] = [range(begin, len(steps)) for begin in late_starts]
-    for kind in (Redeliver, Restart, Skew, Insist):
+    for kind in (Redeliver, Restart, Insist):
         pieces.append([index for index, step in enumerate(steps) if isinstance(step, kind)])
     sends = {index: step for index, step in enumerate(steps) if isinstance(step, Send)}
     if len(sends) > 2 * script.requests:  # The requests went to several nodes at once, and one of them is often enough.

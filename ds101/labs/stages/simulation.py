@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
@@ -43,8 +43,10 @@ class SimulationStage(TrialStage):
         nodes: Builds a node class, or a mapping from node names to classes, from the student's parts.
         trials: Generates the trials from a random generator and a size, which is 1 by default and larger in grading.
         display_name: The name that reports show. It defaults to `name`.
+        abandons_scripts: Whether an adversary's trial that exceeds the limits on traffic is left out instead of failed.
     """
 
+    abandons_scripts: bool = field(default=True, kw_only=True, compare=False, repr=False)
     kind = "simulation"
 
     @property
@@ -76,7 +78,7 @@ class SimulationStage(TrialStage):
     def may_abandon(self, trial: Trial) -> bool:
         """Return whether a solution may exceed the limits on events and bytes in this trial."""
         # The adversary may wait for a whole minute, during which even ordinary heartbeats can exceed them.
-        return trial.script is not None or self._is_large(trial)
+        return (trial.script is not None and self.abandons_scripts) or self._is_large(trial)
 
     def _is_large(self, trial: Trial) -> bool:
         return isinstance(self.trials, TrialGenerator) and trial.operations > LARGE_TRIAL_OPERATIONS

@@ -42,7 +42,7 @@ class Adversary:
     Attributes:
         service: Draws a configuration of the store. It is called for each trial.
         count: The number of trials.
-        director: Creates the tactics of one trial. This is internal, for a lab whose store has more than one group.
+        director: Creates the tactics of one trial. This is internal, for a lab that has tactics of its own.
     """
 
     service: Callable[[Random], Service]

@@ -480,7 +480,7 @@ def test_an_empty_class_that_unpickling_left_behind_does_not_replace_the_real_on
         assert over_the_wire(Carry(Skip())) == Carry(Skip())
 
 
-def test_a_subclass_that_no_node_mentions_does_not_clash_with_a_type_of_theirs():
+def test_a_subclass_that_no_node_mentions_does_not_clash_with_a_type_that_they_use():
     class Command(Message):
         pass
 

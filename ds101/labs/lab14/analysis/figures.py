@@ -49,7 +49,7 @@ class Figure(NamedTuple):
 
 
 class Measurement(NamedTuple):
-    """The figures of one benchmark, and a sentence that breaks its messages down by type."""
+    """The figures of one benchmark, and the breakdown of its messages by type."""
 
     figures: tuple[Figure, ...]
     breakdown: str

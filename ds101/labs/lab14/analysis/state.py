@@ -13,6 +13,7 @@ from ds101.text import join_names
 from ds101.trials import Run
 
 MAX_GROWTH = 1.5
+MAX_GROWTH_IN_BYTES = 20_000  # Otherwise, a large constant would hide any growth.
 
 
 def check_growth(run: Run) -> CheckResult:
@@ -29,7 +30,7 @@ def check_growth(run: Run) -> CheckResult:
     for node, measurements in sizes.items():
         early = max(size for requests, size in measurements if requests <= WINDOW)
         late = max((size for requests, size in measurements if requests > WINDOW), default=0)
-        if late > MAX_GROWTH * early:
+        if late > min(MAX_GROWTH * early, early + MAX_GROWTH_IN_BYTES):
             outage = f" {join_names(sorted(run.down))} was down the whole time." if run.down else ""
             return broken(
                 f"The state of {node} peaked at {early:,} bytes in the first {WINDOW} requests, "

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from typing import Any
+from zlib import crc32
 
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import configured, measurable, with_settings
@@ -11,6 +12,9 @@ from ds101.model.code_transfer import dump_without_classes
 from ds101.model.messages import Message
 from ds101.model.node import Node, attributes_of, on
 from ds101.trials.trial import Classes, Nodes, Settings
+from ds101.units import Seconds
+
+MAX_CLOCK_OFFSET = 100  # In seconds.
 
 
 class SearchState(Message):
@@ -23,6 +27,11 @@ class StateSearched(Message):
     """The result of `SearchState`."""
 
     was_found: bool
+
+
+def _unsynchronized_time(node: Node) -> Seconds:
+    """Return the time on a clock that differs from those of the other nodes by a constant."""
+    return Node.now(node) + crc32(node.id.encode()) % MAX_CLOCK_OFFSET
 
 
 def _inspectable(part: type[Node]) -> type[Node]:
@@ -47,6 +56,9 @@ def nodes_of(part: str) -> Callable[[Parts], Nodes]:
 
     def build(parts: Parts, settings: Settings) -> Classes:
         node_class = with_settings(parts[part], MOST_ENTRIES=settings["MOST_ENTRIES"])
+        # Skewing a running node's clock would make it jump, which the model does not allow. A class may not define
+        # `now`, so the method is replaced afterward.
+        node_class.now = _unsynchronized_time  # type: ignore[method-assign, assignment]
         if settings.get("inspected"):
             node_class = _inspectable(node_class)
         if "names" in settings:

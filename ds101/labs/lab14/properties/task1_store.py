@@ -50,7 +50,7 @@ def availability(run: Run) -> CheckResult:
     show_run=False,
 )
 def bounded_state(run: Run) -> CheckResult:
-    """With the same clients and keys, a node's state never grows beyond 1.5 times its peak in the first 100 requests,
-    even if another node is down.
+    """With the same clients and keys, a node's state never exceeds its peak in the first 100 requests by 50% or by
+    20 kB, even if another node is down.
     """
     return check_growth(run)

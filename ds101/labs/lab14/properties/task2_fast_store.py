@@ -56,7 +56,7 @@ def fast_availability(run: Run) -> CheckResult:
     show_run=False,
 )
 def fast_bounded_state(run: Run) -> CheckResult:
-    """A node's state still never grows beyond 1.5 times its peak in the first 100 requests."""
+    """A node's state still never exceeds its peak in the first 100 requests by 50% or by 20 kB."""
     return check_growth(run)
 
 

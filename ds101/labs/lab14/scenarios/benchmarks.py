@@ -45,7 +45,7 @@ def load_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
     for index in range(LOAD_CLIENTS):
         client = f"c{index + 1}"
         key = f"k{index % LOAD_KEYS}"
-        # Clients that all began at one instant would stay in step, and so would do the store's batching for it.
+        # Clients that all began at one instant would keep sending together, which would batch for the store.
         begin = round(BEGIN_AT + 4 * DELAY * index / LOAD_CLIENTS, 6)
         workload[client] = [_call(Get(client, 1, key), at=WARM_UP_AT)]
         for number in range(2, LOAD_REQUESTS + 2):
@@ -65,7 +65,8 @@ def recovery_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
     events: list[FaultEvent] = []
     for index in range(CRASHES):
         crash_at = IDLE_UNTIL + (index + 0.5) * CRASH_INTERVAL
-        events += begin_and_end(crash_at, crash_at + OUTAGE, "crash", f"n{index % 3 + 1}", number=index)
+        node = f"n{index // 2 % 3 + 1}"  # Each node crashes twice in a row, in case a restart makes it the leader.
+        events += begin_and_end(crash_at, crash_at + OUTAGE, "crash", node, number=index)
         # The first write finds a node that replies. The second one ends just before the crash, which is the worst case
         # for a timeout. The third one is measured.
         times += [crash_at - 0.5, crash_at - 6 * DELAY, crash_at + DELAY / 5]

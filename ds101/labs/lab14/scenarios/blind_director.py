@@ -13,13 +13,12 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from random import Random
 
-from ds101.labs.lab14.scenarios.model import MAX_CLOCK_OFFSET
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
 from ds101.trials.adversary.clients import Clients
 from ds101.trials.adversary.director import MAX_STALLS
 from ds101.trials.adversary.knowledge import Knowledge
-from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Skew, Timers, Wait
+from ds101.trials.script import AwaitReplies, Connect, InsistInGroups, Lose, Restart, Timers, Wait
 from ds101.trials.script_player import Request, ScriptPlayer
 
 MAX_ROUNDS = 3  # Outside an audit, a client gives up after asking all members this many times.
@@ -54,8 +53,6 @@ class BlindDirector(ABC):
 
     def play(self) -> None:
         """Direct the whole trial."""
-        for node in self._nodes:
-            self._do(Skew(node, self._up_to(MAX_CLOCK_OFFSET)))
         self._do(Wait(self._unit))  # This is time for a first election.
         with suppress(StalledError):
             self._attack()
@@ -92,14 +89,18 @@ class BlindDirector(ABC):
                 self._ask(request, nodes)
                 self._do(AwaitReplies(self._unit / 3))
 
-    def _audit(self, nodes: tuple[str, ...], keys: Iterable[str]) -> None:
-        """Read some keys while only these nodes are connected."""
+    def _audit(self, nodes: tuple[str, ...], keys: Sequence[str]) -> None:
+        """Read some keys, and perhaps write one, while only these nodes are connected."""
         self._do(Connect(nodes))
         if self._chance(0.3):  # Now the replies can come only from storage.
             self._restart(nodes)
         reads = [self._read(nodes, key) for key in keys]
         self._do(AwaitReplies(self._unit / 3))
         self._insist(reads, nodes)
+        if self._chance(0.5):  # This comes last, because a write could repair what the reads would have shown.
+            write = self._write(nodes, keys[0])
+            self._do(AwaitReplies(self._unit / 3))
+            self._insist([write], nodes)
 
     def _insist(self, requests: Iterable[Request], nodes: tuple[str, ...]) -> None:
         """Retry requests at these nodes until they have replies, or raise `StalledError` at the deadline."""

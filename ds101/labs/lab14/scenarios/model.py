@@ -14,7 +14,6 @@ UNIT = Replica.ELECTION_TIMEOUT[1]  # The trials time their faults for nodes tha
 DEADLINE = 60.0  # In simulated seconds. Even a slow design recovers long before, so only a stuck one misses it.
 AUDITOR = "auditor"  # The client that makes the final requests.
 COMPACTION_THRESHOLDS = (1, 1, 2, 3, 5, 20)  # Most bugs in snapshots need a snapshot within a trial's few requests.
-MAX_CLOCK_OFFSET = 100.0  # In seconds. Each clock is set once, at the very beginning of a trial.
 GROUP_SIZE = 3
 KEYS_PER_SHARD = 3
 PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.

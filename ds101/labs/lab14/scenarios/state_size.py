@@ -21,7 +21,7 @@ from ds101.world.faults import ANY_NODE
 SETTINGS = {"MOST_ENTRIES": Replica.MOST_ENTRIES, "inspected": True}
 LATENCY = (0.001, 0.002)
 WINDOW = 100  # A node has to compact its state at least once in this many requests.
-MEASUREMENT_INTERVAL = 7  # In requests. A prime does not keep hitting the same point between two compactions.
+MEASUREMENT_INTERVAL = 11  # In requests. This does not divide the usual number of requests between two compactions.
 
 MOVED_SHARD, KEPT_SHARD = 0, 2  # Group a begins with both.
 SECRET = "moved value"  # No reply contains such a value before the search, so no cached reply can.

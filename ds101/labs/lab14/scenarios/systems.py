@@ -1,7 +1,7 @@
 """The systems from which trials with random faults are generated, for the simulation and for real processes.
 
 The adversaries keep the links within a majority reliable. These trials add what they lack: loss, reordering, pauses,
-one-way partitions, clocks that disagree, and values that are easy to mistake for a missing one.
+one-way partitions, and values that are easy to mistake for a missing one.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from ds101.labs.lab14.given import SHARDS, CompareAndSet, Get, Move, Put, Reques
 from ds101.labs.lab14.scenarios.model import (
     AUDITOR,
     COMPACTION_THRESHOLDS,
-    MAX_CLOCK_OFFSET,
     UNIT,
     administrator_of,
     draw_grouped_nodes,
@@ -25,7 +24,6 @@ from ds101.labs.lab14.scenarios.model import (
 )
 from ds101.trials import System, Turn
 from ds101.trials import fault_types as faults
-from ds101.trials.fault_event import FaultEvent
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
 from ds101.units import Seconds
@@ -107,7 +105,8 @@ def _system(random: Random, names: Sequence[str], keys: Sequence[str]) -> System
             return put(turn)
         return call(turn, turn.earlier[-1].request)
 
-    reads = [Get(AUDITOR, number, key) for number, key in enumerate(keys, start=1)]
+    audit: list[Request] = [Get(AUDITOR, number, key) for number, key in enumerate(keys, start=1)]
+    audit.append(Put(AUDITOR, len(keys) + 1, keys[0], "last"))
     return System(
         nodes=names,
         unit=UNIT,
@@ -120,20 +119,14 @@ def _system(random: Random, names: Sequence[str], keys: Sequence[str]) -> System
         max_outage=6,
         crashable=names,
         warm_up=UNIT,
-        fixed_faults=_clock_offsets(random, names),
         settle=UNIT / 10,
-        audit={AUDITOR: [retried(read, random.choice(names), timeout=UNIT / 2) for read in reads]},
+        audit={AUDITOR: [retried(request, random.choice(names), timeout=UNIT / 2) for request in audit]},
         latency=LATENCY,
     )
 
 
 def _next_number(turn: Turn) -> int:
     return 1 + max((call.request.number for call in turn.earlier), default=0)
-
-
-def _clock_offsets(random: Random, names: Sequence[str]) -> list[FaultEvent]:
-    offsets = {name: round(random.uniform(0, MAX_CLOCK_OFFSET), 3) for name in names}
-    return [FaultEvent(0.0, "skew", (name, ("offset", offset))) for name, offset in offsets.items()]
 
 
 def _moves(random: Random, shard: int, names: Sequence[str]) -> list[Call]:
@@ -158,6 +151,5 @@ def _for_processes(system: System) -> System:
         max_operations=12,
         faults=(faults.CRASH, faults.PAUSE, faults.PARTITION),
         max_faults=3,
-        fixed_faults=(),
         audit={AUDITOR: audit},
     )

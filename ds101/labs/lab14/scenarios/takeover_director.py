@@ -10,11 +10,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
+from ds101.labs.lab14.scenarios.state_size import WINDOW
 from ds101.trials.script import AwaitLeader, AwaitReplies, Connect, Lose, Redeliver, Timers, Wait
 from ds101.trials.script_player import Request
 
 KEY = "x"  # Every reply shows the previous value, so even with one key, no later write hides a lost one.
 EAGER_ROUNDS = 4  # A client that hurries does not pause in its first rounds, because a takeover can be that fast.
+LONG_ABSENCE_INTERVAL = 33  # One in this many trials is a long absence instead of a series of takeovers.
 
 Group = tuple[str, ...]
 
@@ -24,10 +26,32 @@ class TakeoverDirector(BlindDirector):
 
     def _attack(self) -> None:
         leader = self._nodes[0]
+        if self._known.trials % LONG_ABSENCE_INTERVAL == LONG_ABSENCE_INTERVAL - 1:
+            self._long_absence()
+            return
         for _ in range(self._random.choice((1, 2, 2, 3))):
             leader = self._reign(leader)
             leader = self._takeover(leader)
         self._audit(self._majority_without(leader), [KEY])
+
+    def _long_absence(self) -> None:
+        """Let some nodes miss so many writes that every design needs a snapshot, even one that ignores MOST_ENTRIES."""
+        leader = self._serve(self._nodes) or self._nodes[0]
+        group = (leader, *self._majority_without(leader)[1:])
+        self._do(Connect(group))
+        self._do(Timers(group))
+        first = self._write(group, KEY)
+        self._complete(first, group)
+        for _ in range(WINDOW):
+            write = self._write([leader], KEY)
+            self._complete(write, group)
+            if write.answered_at is None:
+                break
+        survivors = self._majority_without(leader)
+        self._audit(survivors, [KEY])
+        self._ask(first, survivors)  # The snapshot must also show that this write has been executed.
+        self._do(AwaitReplies(self._unit / 3))
+        self._audit(survivors, [KEY])
 
     def _reign(self, previous: str) -> str:
         """Complete a few writes, perhaps while some nodes fall behind, and return the node that seems to lead."""
