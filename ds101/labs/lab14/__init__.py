@@ -13,7 +13,7 @@ The checks know no protocol. They judge only the clients' history, exceptions an
 - stages.py     the nodes and trials of each stage
 - pictures.py   the figure in the lab's story
 - properties/   the graded checks
-- scenarios/    the trials, the benchmarks and the adversary that moves shards
+- scenarios/    the trials, the benchmarks and the lab's own adversaries
 - harness/      the nodes of a trial, and the notebook's client
 - analysis/     the checks of a history, and the figures of a benchmark
 """

@@ -46,6 +46,14 @@ SINGLE_RULE: dict[str, set[str]] = {
     "lab11": {"little talk"},
     "lab12": {"one leader a term"},
     "lab13": {"a state that stays small"},
+    "lab14": {
+        "bounded state",
+        "fast store's bounded state",
+        "cheap reads",
+        "few messages under load",
+        "quick recovery",
+        "deletion of moved shards",
+    },
 }
 
 

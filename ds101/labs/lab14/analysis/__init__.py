@@ -1,1 +1,1 @@
-"""The checks of a history, the owner of a shard, and the figures of a benchmark."""
+"""The checks of a history and of the nodes' state, and the figures of a benchmark."""

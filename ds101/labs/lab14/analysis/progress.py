@@ -7,10 +7,10 @@ from dataclasses import replace
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.history import requests_in
 from ds101.labs.lab14.analysis import rules
-from ds101.labs.lab14.analysis.ownership import MoveStatus, responsible_groups
 from ds101.labs.lab14.analysis.replication import if_replicated
 from ds101.labs.lab14.given import Move, Request, groups_among, is_reply, shard_of
 from ds101.labs.lab14.scenarios.model import AUDITOR, DEADLINE
+from ds101.labs.lab14.scenarios.ownership import MoveStatus, responsible_groups
 from ds101.text import join_names
 from ds101.trials import Run, available
 from ds101.trials.adversary.availability import SHOWN_SECONDS

@@ -1,1 +1,1 @@
-"""The trials, the benchmarks and the adversary that moves shards."""
+"""The trials, the benchmarks and the lab's own adversaries."""

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from random import Random
 
-from ds101.labs.lab14.analysis.ownership import MoveStatus, responsible_groups
 from ds101.labs.lab14.given import SHARDS, Move, group_of, groups_among, initial_owner, shard_of
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.model import administrator_of, keys_of
+from ds101.labs.lab14.scenarios.ownership import MoveStatus, responsible_groups
 from ds101.simulation.crash_probe import CrashSite
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
