@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from autograder.mutants import listed
-from autograder.mutants.lab14.titles import AVAILABILITY, BOUNDED_STATE, CHEAP_READS, DELETION
+from autograder.mutants.lab14.titles import AVAILABILITY, BOUNDED_STATE, CHEAP_READS, DELETION, LINEARIZABILITY
 
 mutant = partial(listed, "lab14", alone=True)
 
@@ -19,5 +19,14 @@ TARGETED = [
         "ignored auditor: only the client that comes after the random faults gets no Reply",
         {"        if awaited == request:": '        if awaited == request and request.client != "auditor":'},
         AVAILABILITY,
+    ),
+    mutant(
+        "failure not cached: a CompareAndSet that fails leaves no session",
+        {
+            '        table["sessions"][request.client] = (request.number, result)\n': (
+                '            table["sessions"][request.client] = (request.number, result)\n'
+            )
+        },
+        LINEARIZABILITY,
     ),
 ]
