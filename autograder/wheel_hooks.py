@@ -30,6 +30,7 @@ MATERIAL = (
     "start.py",
     "course/*.bib",
     "course/*.toml",
+    "course/README.md",
     "course/[0-9][0-9]-*.ipynb",
     "course/images/**/*",
     "course/quizzes/*.toml",

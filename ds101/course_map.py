@@ -1,6 +1,6 @@
 """The course map, `course/map.toml`: the order, prerequisites, objectives and estimated time of each chapter and lab.
 
-The notebooks' headers and "next" links, the README's table, the website's menu and `ds101 progress` all come from it.
+The notebooks' headers and "next" links, the course table, the website's menu and `ds101 progress` all come from it.
 
 >>> unit = Unit("lab01-framing", "Message framing", "Raw TCP sockets", 150, ("03",), ("Frame a byte stream.",))
 >>> unit.short, unit.label, unit.duration, unit.path

@@ -21,6 +21,7 @@ from autograder.installation import MATERIAL
 from ds101.errors import NotebookError
 from ds101.labs.own_labs import use_course
 from ds101.notebooks import build, chosen, sources, stale
+from ds101.notebooks.navigation import TABLE_PAGES
 
 
 def build_notebooks(root: Path, names: Iterable[str] = (), *, force: bool = False) -> Iterator[Path]:
@@ -44,7 +45,7 @@ def build_notebooks(root: Path, names: Iterable[str] = (), *, force: bool = Fals
     backup = Backup(root)
     with complete_course(root) as tree:
         for built in build(tree, selected, anew=force):
-            if built == tree / "README.md":  # This is ds101's README, and the course may have one of its own.
+            if built.relative_to(tree).as_posix() in TABLE_PAGES:  # `ds101 release` generates the students' table.
                 continue
             path = root / built.relative_to(tree)
             with writing(root), locked(root):

@@ -20,7 +20,7 @@ from ds101.debugger import Debugger, Recording
 from ds101.errors import NotebookError
 from ds101.labs.points import cell_points
 from ds101.notebooks.convert import as_text, convert
-from ds101.notebooks.navigation import with_course_table
+from ds101.notebooks.navigation import TABLE_PAGES, with_course_table
 from ds101.notebooks.release import release_labs
 from ds101.notebooks.run import execute
 from ds101.notebooks.sources import Source, chosen, sources
@@ -47,8 +47,8 @@ def build(root: Path, names: Iterable[str] = (), *, anew: bool = False) -> Itera
         NotebookError: If a name is unknown, a cell fails, or nbgrader rejects a lab.
     """
     selected = chosen(root, names)
-    if readme := _updated_readme(root):
-        yield from _write(root / "README.md", readme.encode())
+    for name, text in _updated_tables(root):
+        yield from _write(root / name, text.encode(errors="surrogateescape"))
     for source in selected:
         expected = _convert(source)
         if anew or _difference(source.notebook, expected):
@@ -68,7 +68,7 @@ def stale(root: Path, only: Collection[str] | None = None, *, hint: str = REBUIL
 
     Args:
         root: The root folder of the project.
-        only: The full names of the sources to check. By default, all sources and the README are checked.
+        only: The full names of the sources to check. By default, all sources and the course table are checked.
         hint: The sentence that says how to rebuild a file.
 
     Yields:
@@ -88,18 +88,22 @@ def stale(root: Path, only: Collection[str] | None = None, *, hint: str = REBUIL
             if not path.is_file() or path.read_bytes() != files.get(name):
                 yield f"{path.relative_to(root)} does not match solutions/{lab}. {hint}"
     yield from _orphans(root, all_sources)
-    if only is None and _updated_readme(root):
-        yield f"The table in README.md does not match {MAP_FILE}. {hint}"
+    if only is None:
+        for name, _ in _updated_tables(root):
+            yield f"The table in {name} does not match {MAP_FILE}. {hint}"
     for name in sorted({unit.name for unit in course_map(root).values()} - {source.name for source in all_sources}):
         yield f"{MAP_FILE} lists {name}, which has no text source. Remove it from the map, or add a source."
 
 
-def _updated_readme(root: Path) -> str:
-    """Return the README with its course table regenerated, or "" if it is up to date."""
-    path = root / "README.md"
-    readme = path.read_text(encoding="utf-8") if path.is_file() else ""
-    updated = with_course_table(readme, course_map(root))
-    return "" if updated == readme else updated
+def _updated_tables(root: Path) -> Iterator[tuple[str, str]]:
+    """Yield the relative path and the new text of each README whose course table is out of date."""
+    for name in TABLE_PAGES:
+        path = root / name
+        # An instructor's own README may have any encoding.
+        readme = path.read_text(encoding="utf-8", errors="surrogateescape") if path.is_file() else ""
+        updated = with_course_table(readme, course_map(root), name)
+        if updated != readme:
+            yield name, updated
 
 
 def _convert(source: Source) -> NotebookNode:

@@ -1,4 +1,4 @@
-"""The text that is generated from the course map: each notebook's first and last cell, and the README's table."""
+"""The text that is generated from the course map: each notebook's first and last cell, and the course table."""
 
 from __future__ import annotations
 
@@ -11,6 +11,10 @@ from nbformat.v4 import new_markdown_cell
 
 from ds101.course_map import Unit
 
+COURSE_README = "course/README.md"
+# Earlier releases kept the table in the top-level README, and an instructor's clone may still have it there.
+TABLE_PAGES = (COURSE_README, "README.md")
+EMPTY_TABLE = "<!-- course map -->\n<!-- end of course map -->\n"
 README_TABLE = re.compile(r"(?<=<!-- course map -->\n).*?(?=<!-- end of course map -->)", re.S)
 
 
@@ -23,19 +27,31 @@ def add_navigation(notebook: NotebookNode, name: str, units: Mapping[str, Unit])
     notebook.cells = [first, *notebook.cells, last]
 
 
-def with_course_table(readme: str, units: Mapping[str, Unit]) -> str:
-    """Return the README with an up-to-date table between its two course map comments, if it has them."""
+def with_course_table(readme: str, units: Mapping[str, Unit], path: str = "README.md") -> str:
+    """Return a README with an up-to-date table between its two course map comments, if it has them.
+
+    Args:
+        readme: The text of the README.
+        units: The chapters and labs to list.
+        path: The README's path in the course, to which the links are relative.
+    """
     rows = ["| Notebook | Title | Contents | Requires | Estimated time |", "|---|---|---|---|---|"]
     for unit in units.values():
         title = f"{unit.title} (advanced)" if unit.advanced else unit.title
-        cells = (f"[{unit.short}]({unit.path})", title, unit.topic, ", ".join(unit.prerequisites), unit.duration)
+        link = f"[{unit.short}]({_relative_path(unit, path)})"
+        cells = (link, title, unit.topic, ", ".join(unit.prerequisites), unit.duration)
         rows.append("| " + " | ".join(cell.replace("|", r"\|") for cell in cells) + " |")
-    return README_TABLE.sub(lambda _: "\n" + "\n".join(rows) + "\n\n", readme)
+    table = "\n" + "\n".join(rows) + "\n\n" if units else ""
+    return README_TABLE.sub(lambda _: table, readme)
+
+
+def _relative_path(target: Unit, page: str) -> str:
+    return posixpath.relpath(f"/{target.path}", posixpath.dirname(f"/{page}"))
 
 
 def _link(source: Unit, target: Unit, text: str) -> str:
     """Return a Markdown link from one unit's notebook to another's."""
-    return f"[{text}]({posixpath.relpath(target.path, posixpath.dirname(source.path))})"
+    return f"[{text}]({_relative_path(target, source.path)})"
 
 
 def _has_title(notebook: NotebookNode) -> bool:

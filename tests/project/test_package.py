@@ -16,7 +16,9 @@ from ds101.errors import Ds101Error
 from ds101.student_copy.upgrade import UNSAVED_MTIME
 
 MATERIAL = "ds101/material/"
-MATERIAL_FOLDERS = ("course/map.toml", "course/images/", "course/quizzes/", "course/recordings/", "labs/")
+MATERIAL_FOLDERS = (
+    "course/README.md", "course/map.toml", "course/images/", "course/quizzes/", "course/recordings/", "labs/",
+)  # fmt: skip
 
 
 @pytest.fixture(scope="module")

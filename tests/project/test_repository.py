@@ -126,13 +126,13 @@ def test_relative_links_in_markdown_files_point_to_existing_files(tracked):
     assert broken == []
 
 
-def test_the_readme_links_to_every_chapter_and_lab():
-    readme = (ROOT / "README.md").read_text()
-    assert re.findall(r"^\| \[\d\d\]\(course/(.*?)\)", readme, re.M) == sorted(
+def test_the_course_table_links_to_every_chapter_and_lab():
+    readme = (ROOT / "course/README.md").read_text(encoding="utf-8")
+    assert re.findall(r"^\| \[\d\d\]\((.*?)\)", readme, re.M) == sorted(
         path.name for path in ROOT.glob("course/*.ipynb")
     )
     labs = {path.parent.name for path in ROOT.glob("labs/*/*.ipynb")}
-    assert set(re.findall(r"\(labs/(lab\d\d-[\w-]+)/", readme)) == labs
+    assert set(re.findall(r"\(\.\./labs/(lab\d\d-[\w-]+)/", readme)) == labs
 
 
 def test_the_readme_links_to_every_documentation_page():

@@ -13,7 +13,7 @@
 - selection.py            the chapters and labs that an instructor has chosen to release
 - bundle_contents.py      the files of the complete student bundle
 - partial_bundle.py       removes the unreleased chapters and labs from a bundle, with their files
-- bundle_navigation.py    makes a bundle's course map, README and links match what it contains
+- bundle_navigation.py    makes a bundle's course map, READMEs and links match what it contains
 - bundle_leaks.py         searches a bundle for solutions and hidden tests
 - bundle_output.py        writes a bundle as a folder and a zip file
 - hub_bundle.py           turns a bundle into the one for a JupyterHub, with the files of hub_files/

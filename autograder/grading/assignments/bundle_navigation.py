@@ -1,4 +1,4 @@
-"""Make the course map, the README and the links of a bundle match the chapters and labs that it contains."""
+"""Make the course map, the READMEs and the links of a bundle match the chapters and labs that it contains."""
 
 from __future__ import annotations
 
@@ -36,25 +36,34 @@ def with_navigation(root: Path, files: Mapping[str, bytes], selection: Selection
         CourseError: A notebook cannot be read.
         NotebookError: The course map is invalid.
     """
-    # The build system is slow to import, and most users of this package never need it.
-    from ds101.notebooks.navigation import README_TABLE, with_course_table
-
-    changed, all_units = dict(files), course_map(root)
+    all_units = course_map(root)
     units = _released_units(all_units, selection)
-    if "README.md" in files:
-        readme = files["README.md"].decode()
-        readme = with_course_table(readme, units) if units else README_TABLE.sub("", readme)
-        changed["README.md"] = (_with_contents(readme, files) if selection.is_partial else readme).encode()
+    readmes = _readmes(files, units)
+    changed = {**files, **readmes}
     if not selection.is_partial:
         return changed
+    if "README.md" in files:
+        changed["README.md"] = _with_contents(readmes["README.md"].decode(), files).encode()
     if MAP_FILE in files:
         changed[MAP_FILE] = _map_text(units).encode()
     for name in files:
-        if name in ("README.md", "debugging.md"):
+        if name in (*readmes, "debugging.md"):
             changed[name] = _without_dangling_links(changed[name].decode(), name, selection).encode()
         elif NOTEBOOK.fullmatch(name):
             changed[name] = _notebook(name, files[name], _next_cells(name, all_units, units), selection)
     return changed
+
+
+def _readmes(files: Mapping[str, bytes], units: Mapping[str, Unit]) -> dict[str, bytes]:
+    """Return the bundle's READMEs, with a course table that lists these units."""
+    # The build system is slow to import, and most users of this package never need it.
+    from ds101.notebooks.navigation import COURSE_README, EMPTY_TABLE, README_TABLE, TABLE_PAGES, with_course_table
+
+    texts = {name: files[name].decode(errors="replace").replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
+    # An instructor's own course/README.md replaces ours, but students still need the table.
+    if COURSE_README in texts and not README_TABLE.search(texts[COURSE_README]):
+        texts[COURSE_README] += f"\n\n{EMPTY_TABLE}"
+    return {name: with_course_table(text, units, name).encode() for name, text in texts.items()}
 
 
 def _released_units(units: Mapping[str, Unit], selection: Selection) -> dict[str, Unit]:

@@ -64,6 +64,20 @@ def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
 
 
 @pytest.mark.subprocess
+@pytest.mark.parametrize(("page", "link"), [("course/README.md", "00-a.ipynb"), ("README.md", "course/00-a.ipynb")])
+def test_the_course_table_is_kept_up_to_date_in_either_readme(tmp_path, page, link):
+    (tmp_path / "course/source").mkdir(parents=True)
+    (tmp_path / "course/source/00-a.md").write_text("Text.")
+    unit = '[00-a]\ntitle = "A"\ntopic = "B"\nminutes = 30\nprerequisites = []\nobjectives = ["C"]\n'
+    (tmp_path / "course/map.toml").write_text(unit)
+    (tmp_path / page).write_text("<!-- course map -->\n<!-- end of course map -->\n")
+    assert f"The table in {page} does not match course/map.toml. Run `make notebooks`." in stale(tmp_path)
+    assert list(build(tmp_path)) == [tmp_path / page, tmp_path / "course/00-a.ipynb"]
+    assert f"| [00]({link}) | A |" in (tmp_path / page).read_text()
+    assert list(stale(tmp_path)) == []
+
+
+@pytest.mark.subprocess
 def test_a_notebook_with_older_widgets_is_out_of_date(root):
     text = "# Asked\n\n```{code-cell}\nfrom ds101.widgets import predict\npredict('Which?', 1, 2)\n```\n"
     (root / "course/source/00-asked.md").write_text(text)
