@@ -2,8 +2,8 @@
 
 By default, the command shows which properties catch each listed mutant. It fails if a mutant does not break its listed
 properties or breaks one of an earlier task, or if a correct solution fails. With `--by-rule`, it generates mutants from
-correct solutions and fails if too few are caught. With `--agreement`, it fails if grading deducts a point that the
-notebook's check awards. With `--counterexamples`, it stores a counterexample for each rule of each property.
+correct solutions and fails if too few are caught. With `--agreement`, it fails if grading deducts points before the
+first task that fails in the notebook. With `--counterexamples`, it stores a counterexample for each rule.
 With `--replay-lines`, it fails if a correct solution fails the replay line in a mutant's report. With `--aims`, it
 fails if most trials of an aimed stage miss their situation with a correct solution, or with one of the given files.
 """
@@ -174,7 +174,7 @@ def print_scores(lab_names: list[str], sample: int) -> int:
 
 
 def print_disagreements(lab_names: list[str], sample: int, seeds: int) -> int:
-    """Print the mutants that lose more points in grading than in the notebook, and return the exit status."""
+    """Print the mutants that fail an earlier task in grading than in the notebook, and return the exit status."""
     failures = 0
     for lab in lab_names:
         if not is_simulated(lab):
@@ -184,7 +184,7 @@ def print_disagreements(lab_names: list[str], sample: int, seeds: int) -> int:
         results = track(disagreements(mutants, seeds), lab, len(mutants), transient=True)
         disagreeing = [lines for lines in results if lines]
         agreeing = len(mutants) - len(disagreeing)
-        print(f"{lab}: {agreeing} of {len(mutants)} mutants lose no more points in grading than in the notebook.")
+        print(f"{lab}: {agreeing} of {len(mutants)} mutants fail no earlier task in grading than in the notebook.")
         for messages in disagreeing:
             print(*messages, sep="\n")
         failures += len(disagreeing)

@@ -1,7 +1,8 @@
 """Agreement between the notebook and the grader: a student must be able to find every bug that grading finds.
 
-Each listed mutant is first checked as in the notebook. The properties that hold there, and that the bug could affect,
-are checked again with other seeds. Real processes are left out, because no seed repeats their runs.
+A solution that loses points in grading must also lose points in the notebook, in the same task or an earlier one. The
+property may differ, because a student who fixes the reported bug also fixes its other consequences. Real processes are
+left out, because no seed repeats their runs.
 """
 
 from __future__ import annotations
@@ -36,16 +37,23 @@ def disagreements(mutants: Sequence[Mutant], seeds: int = SEEDS) -> Iterator[lis
 
 
 def compare(mutant: Mutant, grading: Effort, notebook: Effort = NOTEBOOK) -> list[str]:
-    """Return a message for each property that holds in the notebook but is broken in grading."""
-    parts = mutant.parts()
-    results = _check(mutant.lab, parts, _affected(mutant, parts), notebook)
-    passed = [prop for prop, result in results if result.verdict is Verdict.HOLDS]
-    return [
-        f"{mutant.lab}, {mutant.name}: only grading breaks {prop.display_name!r}, after {result.looked}. "
-        f"{result.headline}"
-        for prop, result in _check(mutant.lab, parts, passed, grading)
-        if result.verdict is Verdict.BROKEN
-    ]
+    """Return a message for each property that grading breaks before the first task that fails in the notebook."""
+    lab, parts = find_lab(mutant.lab), mutant.parts()
+    affected = _affected(mutant, parts)
+    messages = []
+    for task in lab.parts:
+        asked = [prop for prop in affected if lab.last_part_of(prop) == task]
+        results = results_of(mutant.lab, parts, asked, notebook)
+        if any(result.verdict is Verdict.BROKEN for _, result in results):
+            break
+        passed = [prop for prop, result in results if result.verdict is Verdict.HOLDS]
+        messages += [
+            f"{mutant.lab}, {mutant.name}: only grading breaks {prop.display_name!r}, after {result.looked}. "
+            f"{result.headline}"
+            for prop, result in results_of(mutant.lab, parts, passed, grading)
+            if result.verdict is Verdict.BROKEN
+        ]
+    return messages
 
 
 def _affected(mutant: Mutant, parts: tuple[Any, ...]) -> list[Property]:
@@ -59,7 +67,7 @@ def _affected(mutant: Mutant, parts: tuple[Any, ...]) -> list[Property]:
     return [prop for prop in checkable if prop.title in titles or "" in changed]
 
 
-def _check(
+def results_of(
     lab: str, parts: tuple[Any, ...], asked: list[Property], effort: Effort
 ) -> list[tuple[Property, CheckResult]]:
     """Return the result of each property, without shrinking any counterexample."""
