@@ -5,6 +5,7 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 
 # Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
 WORKERS ?= 4
+SEED ?= 1
 PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(PYTEST_OPTIONS)
 # Without cached bytecode, every worker would compile all the tests again.
 unexport PYTHONDONTWRITEBYTECODE
@@ -15,7 +16,7 @@ $(PYTEST) $(1) -m "not realtime" --numprocesses $(WORKERS)
 $(PYTEST) $(1) -m realtime
 endef
 
-.PHONY: quick test test-all test-extended soak lint lint-types lint-style tools browser sandbox proxy pythons
+.PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons
 .PHONY: grade mutants counterexamples versions notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
@@ -36,8 +37,14 @@ test-all: test  ## run everything that CI runs
 test-extended: tools  ## run the part of test-all that test leaves out
 	$(call run_tests,--tier extended)
 
-soak: tools  ## run the tests with all of their repetitions (slow): make soak SHARD=1/12
-	$(call run_tests,--soak $(if $(SHARD),--shard $(SHARD)))
+# Some files of soak tests take much longer than others, so idle workers take over part of a file.
+SOAK := --soak --dist worksteal --seed $(SEED) --hypothesis-seed $(SEED) $(if $(SHARD),--shard $(SHARD))
+
+soak: tools  ## run a seeded sample of the long repetitions, in under two hours: make soak SEED=7
+	$(call run_tests,$(SOAK) --sample)
+
+soak-all: tools  ## run every test with all of its repetitions, in about a day: make soak-all SHARD=1/12
+	$(call run_tests,$(SOAK))
 
 grade: install  ## grade the submissions for a lab: make grade LAB=lab01
 	@$(BIN)/ds101 grade $(LAB)

@@ -61,6 +61,12 @@ def count(request: pytest.FixtureRequest) -> Callable[[int, int], int]:
 
 
 @pytest.fixture(scope="session")
+def soak_seed(request: pytest.FixtureRequest) -> int:
+    """Return the first of 1,000 seeds for trials that no other value of --seed uses, and that no notebook uses."""
+    return 1000 * request.config.getoption("--seed") + 1001
+
+
+@pytest.fixture(scope="session")
 def built_once(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Callable[[str, Callable[[Path], object]], Path]:

@@ -1,4 +1,4 @@
-# Runs `make soak` every week. It takes many hours on one machine, so each job runs one shard of it.
+# Runs `make soak` every week, with a new seed each time.
 name: soak
 
 on:
@@ -11,12 +11,8 @@ permissions:
 
 jobs:
   soak:
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v7
         with:
@@ -32,4 +28,4 @@ jobs:
           cache: npm
           cache-dependency-path: docs/site/package-lock.json
       - run: sudo sh .ci/ubuntu
-      - run: make soak SHARD=${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: make soak SEED=${{ github.run_number }}

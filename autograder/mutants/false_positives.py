@@ -15,7 +15,7 @@ from ds101.labs.stages import judge_in_stages
 SOAK = (1000, 50)  # The numbers of trials in simulation and on real processes.
 
 
-def false_positives(lab: str, seeds: int, real: int) -> Iterator[str]:
+def false_positives(lab: str, seeds: int, real: int, first_seed: int = 100) -> Iterator[str]:
     """Yield a description of each false positive.
 
     Each correct solution runs at least `seeds` simulated trials. The solutions then take turns at a total of `real`
@@ -23,9 +23,9 @@ def false_positives(lab: str, seeds: int, real: int) -> Iterator[str]:
     """
     has_stages, names = find_lab(lab).judging is judge_in_stages, list(correct_solutions(lab))
     for name in names if has_stages else ():
-        yield from _search(lab, [name], seeds, SIMULATION, first_seed=100, at_once=CORES)
+        yield from _search(lab, [name], seeds, SIMULATION, first_seed, at_once=CORES)
     with busy_cores():
-        yield from _search(lab, names, real, frozenset({"processes"} if has_stages else ()), first_seed=500, at_once=1)
+        yield from _search(lab, names, real, frozenset({"processes"} if has_stages else ()), first_seed, at_once=1)
 
 
 def _search(

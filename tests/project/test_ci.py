@@ -1,4 +1,4 @@
-"""The workflows cover every supported Python version and every soak test, and work with Windows's modules."""
+"""The workflows cover every supported Python version and the soak tests, and work with Windows's modules."""
 
 import os
 import shlex
@@ -36,13 +36,10 @@ def test_ci_covers_every_supported_python_version():
     assert matrix["python"] == list(supported.filter(f"3.{minor}" for minor in range(100)))
 
 
-def test_every_shard_of_the_soak_tests_runs_on_a_schedule():
+def test_the_soak_tests_run_on_a_schedule_with_a_new_seed_each_time():
     soak = workflow("soak")
-    job = soak["jobs"]["soak"]
-    shards = job["strategy"]["matrix"]["shard"]
     assert soak[True]["schedule"]  # YAML reads the key `on` as a Boolean.
-    assert shards == list(range(1, len(shards) + 1))
-    assert job["steps"][-1]["run"] == "make soak SHARD=${{ matrix.shard }}/${{ strategy.job-total }}"
+    assert soak["jobs"]["soak"]["steps"][-1]["run"] == "make soak SEED=${{ github.run_number }}"
 
 
 @pytest.mark.extended

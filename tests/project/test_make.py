@@ -25,7 +25,7 @@ def test_the_default_target_prints_the_help():
     default, explicit = make(), make("help")
     assert default.stdout == explicit.stdout
     assert "make start            open JupyterLab on chapter 00" in explicit.stdout
-    assert "make soak             run the tests" in explicit.stdout
+    assert "make soak             run a seeded sample" in explicit.stdout
     assert "make coverage         list the syllabus topics" in explicit.stdout
 
 
@@ -60,11 +60,20 @@ def test_ci_runs_all_of_make_test_all():
     assert pytest_selections(*targets) == pytest_selections("test-all")
 
 
-@pytest.mark.parametrize("target", ["test-all", "soak"])
+@pytest.mark.parametrize("target", ["test-all", "soak", "soak-all"])
 def test_the_realtime_tests_never_run_in_parallel(target):
     commands = [line for line in make("--dry-run", target).stdout.splitlines() if "-m realtime" in line]
     assert commands
     assert not [command for command in commands if "--numprocesses" in command]
+
+
+@pytest.mark.parametrize(("target", "is_sampled"), [("soak", True), ("soak-all", False)])
+def test_a_soak_passes_its_seed_to_the_tests(target, is_sampled):
+    lines = make("--dry-run", target, "SEED=42").stdout.splitlines()
+    parallel, realtime = (shlex.split(line) for line in lines if "/pytest " in line)
+    for command in (parallel, realtime):
+        assert values_of("--seed", command) == values_of("--hypothesis-seed", command) == ["42"]
+        assert ("--sample" in command) == is_sampled
 
 
 @pytest.fixture

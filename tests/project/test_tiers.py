@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 import textwrap
+from collections import Counter
 
 import pytest
 from paths import ROOT
@@ -70,6 +71,39 @@ def test_options_select_tests_and_deselect_the_rest(run, options, selected):
     result = run(ONE_OF_EACH, *options)
     assert outcomes(result) == dict.fromkeys(selected.split(), "PASSED")
     assert result.returncode == 0
+
+
+WITH_REPETITIONS = """
+    @pytest.fixture
+    def count(): pass
+
+    def test_ordinary(): pass
+
+    def test_repeated(count): pass
+
+    @pytest.mark.soak
+    @pytest.mark.parametrize("number", range(50))
+    def test_default(number): pass
+
+    @pytest.mark.soak
+    @pytest.mark.sample(5)
+    @pytest.mark.parametrize("number", range(50))
+    def test_marked(number): pass
+"""
+
+
+def test_a_sample_depends_only_on_its_seed_and_leaves_out_what_ci_runs(run):
+    def cases(seed):
+        output = run(WITH_REPETITIONS, "--soak", "--sample", f"--seed={seed}").stdout
+        return re.findall(r"::test_([a-z]+)(\S*) PASSED", output)
+
+    sample = cases(1)
+    assert Counter(name for name, _ in sample) == {"repeated": 1, "default": 2, "marked": 5}
+    assert sample == cases(1) != cases(2)
+
+
+def test_a_sample_without_a_soak_is_refused(run):
+    assert "--sample needs --soak." in run("", "--sample").stderr
 
 
 def test_a_shard_that_does_not_exist_is_refused(run):

@@ -1,4 +1,4 @@
-"""A pytest plugin that assigns each test to a tier by its markers, and selects tiers and shards.
+"""A pytest plugin that assigns each test to a tier by its markers, and selects tiers, samples and shards.
 
 docs/recipes.md describes the tiers.
 """
@@ -6,9 +6,11 @@ docs/recipes.md describes the tiers.
 import argparse
 import gc
 import re
+from collections import defaultdict
 from collections.abc import Generator
 from functools import cache
 from pathlib import Path
+from random import Random
 
 import pytest
 
@@ -23,6 +25,7 @@ MARKERS = {
     "browser": "drives a real Chromium",
     "extended": "is expensive, or needs the network or root, so `make test` leaves it to `make test-all`",
     "soak": "is a long repetition that runs only with --soak",
+    "sample(cases)": "has this many of its cases in the sample that `make soak` runs",
 }
 # A test belongs to the first tier for which it has a marker. A test without these markers is quick.
 TIER_MARKERS = {
@@ -33,11 +36,15 @@ TIER_MARKERS = {
 DEFAULT_TIERS = ("quick", "standard", "extended")
 # A run of only such tests does not import the files that never mention their markers.
 RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
+SOAK_FIXTURES = frozenset({"count", "soak_seed"})
+SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample`.
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", action="append", choices=DEFAULT_TIERS, help="run only this tier; may be repeated")
     parser.addoption("--soak", action="store_true", help="add the soak tests, and use the full repetition counts")
+    parser.addoption("--sample", action="store_true", help="with --soak, run only a sample of the cases of each test")
+    parser.addoption("--seed", type=int, default=1, help="the seed of the sample and of the soak tests' trials")
     parser.addoption("--shard", type=parse_shard, metavar="K/N", help="run only the Kth of N equal parts of the tests")
 
 
@@ -49,6 +56,8 @@ def parse_shard(text: str) -> tuple[int, int]:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--sample") and not config.getoption("--soak"):
+        raise pytest.UsageError("--sample needs --soak.")
     for name, description in MARKERS.items():
         config.addinivalue_line("markers", f"{name}: {description}")
 
@@ -111,12 +120,34 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         check_that_file_mentions_markers(item)
     tiers = selected_tiers(config)
     selected = [item for item in items if tier_of(item) in tiers]
+    if config.getoption("--sample"):
+        selected = soak_sample(selected, config.getoption("--seed"))
     if shard := config.getoption("--shard"):
         number, total = shard
         # Dealing out the tests in turn also separates the cases of a slow parametrized test.
         selected = selected[number - 1 :: total]
     config.hook.pytest_deselected(items=list(set(items) - set(selected)))
     items[:] = selected
+
+
+def soak_sample(items: list[pytest.Item], seed: int) -> list[pytest.Item]:
+    """Return a seeded sample of the cases of each test that does more with --soak than without it."""
+    cases_by_test = defaultdict(list)
+    for item in filter(does_more_in_a_soak, items):
+        cases_by_test[item.nodeid.partition("[")[0]].append(item)
+    chosen = set()
+    for test, cases in cases_by_test.items():
+        marker = cases[0].get_closest_marker("sample")
+        size = marker.args[0] if marker else SAMPLED_CASES
+        chosen.update(Random(f"{seed} {test}").sample(cases, min(size, len(cases))))
+    return [item for item in items if item in chosen]
+
+
+def does_more_in_a_soak(item: pytest.Item) -> bool:
+    if not isinstance(item, pytest.Function):
+        return False
+    is_randomized = getattr(item.function, "is_hypothesis_test", False)
+    return tier_of(item) == "soak" or is_randomized or not SOAK_FIXTURES.isdisjoint(item.fixturenames)
 
 
 def check_that_file_mentions_markers(item: pytest.Item) -> None:

@@ -16,6 +16,7 @@ sys.exit(pytest.main(sys.argv[1:]))
 """
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", KINDS)
 def test_no_attack_succeeds_against_the_installed_packages(kind, wheels, tmp_path):
     environment = create_environment(kind, tmp_path, TEST_TOOLS)

@@ -67,12 +67,14 @@ def edited(lab: str, edits: dict[str, str]) -> tuple[Any, ...]:
 
 
 @pytest.mark.extended
+@pytest.mark.sample(0)  # `test_verdicts.py` samples single mutants, whereas this test would grade all mutants of a lab.
+@pytest.mark.timeout(7200)
 @pytest.mark.parametrize("lab", [lab for lab in labs() if lab != "lab01"])
 def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], int]) -> None:
     specification, confirmed = find_lab(lab), 0
     for mutant in (mutant for mutant in mutants_of(lab) if mutant.breaks):
         title = min(mutant.breaks)
-        # A property that holds needs all of its trials and has no failure to confirm, so only `make soak` checks those.
+        # A property that holds needs all of its trials and has no failure to confirm, so only --soak checks those.
         only = specification.last_part_of(specification.property(title)) if count(0, 1) else title
         grade = grade_of(lab, *parts_of(lab, mutant.source(), mutant.name), only=only)
         assert "repeated as in a notebook" not in grade.reason, f"{mutant}\n{grade.text}"

@@ -4,18 +4,18 @@ import pytest
 from listed_mutants import for_each_mutant
 
 from autograder.mutants import Mutant, labs, mutant_named
-from autograder.mutants.agreement import compare, disagreements, is_simulated
+from autograder.mutants.agreement import FIRST_SEED, SEEDS, compare, is_simulated
 from autograder.mutants.score import IN_MEMORY, SIMULATION
 from ds101.labs import judge
 from ds101.labs.specification import Effort
 
 
 @pytest.mark.soak
+@pytest.mark.sample(40)
 @pytest.mark.timeout(7200)
 @for_each_mutant(filter(is_simulated, labs()))
 def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(mutant: Mutant) -> None:
-    (messages,) = disagreements([mutant])
-    assert messages == []
+    assert compare(mutant, grading=Effort(FIRST_SEED, worlds=IN_MEMORY, seeds=SEEDS)) == []
 
 
 @pytest.mark.slow
@@ -37,3 +37,12 @@ def test_a_notebook_check_that_is_too_weak_is_reported_as_a_disagreement() -> No
     model_checking, simulation = Effort(worlds=frozenset({"orders"})), Effort(worlds=SIMULATION)
     (message,) = compare(mutant, grading=simulation, notebook=model_checking)
     assert message.startswith("lab10, one acknowledgment: only grading breaks 'linearizability'")
+
+
+@pytest.mark.slow
+def test_grading_may_break_another_property_of_a_task_that_fails_in_the_notebook() -> None:
+    mutant, grading = mutant_named("lab12", "ignores logs"), Effort(FIRST_SEED, worlds=SIMULATION)
+    title = "a voter votes once"
+    assert judge("lab12", *mutant.parts(), only=title, worlds=SIMULATION, seed=FIRST_SEED).broken == {title}
+    assert not judge("lab12", *mutant.parts(), only=title, worlds=SIMULATION).broken
+    assert compare(mutant, grading, notebook=Effort(worlds=SIMULATION)) == []

@@ -83,18 +83,18 @@ def test_a_seeded_search_finds_a_bug_that_needs_a_broken_connection() -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("lab", labs())
-def test_every_listed_mutant_is_caught_and_explained(lab: str) -> None:
-    mutants = mutants_of(lab)
-    outcomes = run_in_workers([Task(lab, mutant.name, until=mutant.breaks) for mutant in mutants])
-    for mutant, outcome in zip(mutants, outcomes, strict=True):
-        assert_caught_and_explained(mutant, outcome.broken, outcome.text)
+@pytest.mark.sample(50)
+@for_each_mutant(labs())
+def test_every_listed_mutant_is_caught_and_explained(mutant: Mutant) -> None:
+    (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, until=mutant.breaks)])
+    assert_caught_and_explained(mutant, outcome.broken, outcome.text)
 
 
 @pytest.mark.soak
+@pytest.mark.sample(30)
 @for_each_mutant(labs())
 def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(mutant: Mutant) -> None:
-    (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, seed=2)])
+    (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, seed=2, until=mutant.breaks)])
     assert not mutant.mismatch(outcome.broken), outcome.text
 
 
@@ -113,6 +113,7 @@ def test_each_lab_has_enough_mutants(lab: str) -> None:
 
 @pytest.mark.cluster
 @pytest.mark.extended
+@pytest.mark.sample(0)  # All mutants of one lab can take half an hour, and the share of a sample would vary too much.
 @pytest.mark.parametrize("lab", [lab for lab in labs() if lab not in UNSCORED_LABS])
 def test_generated_mutants_are_caught(lab: str, count: Callable[[int, int], int]) -> None:
     lab_scores = list(islice(scores(lab, sample=count(1, 0)), count(1, 100)))
@@ -127,14 +128,13 @@ def test_every_change_listed_as_equivalent_is_still_generated(lab: str) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("lab", labs())
-def test_changes_listed_as_equivalent_get_full_points(lab: str) -> None:
-    rejected = []
-    for solution in designs(lab):
-        changes = list(equivalent_changes(lab, solution))
-        accepted = uncaught(lab, solution, changes)
-        rejected += [f"{solution}, {change}" for change in changes if change not in accepted]
-    assert rejected == []
+@pytest.mark.sample(30)
+@pytest.mark.parametrize(
+    ("lab", "solution", "change"),
+    [(lab, design, change) for lab in labs() for design in designs(lab) for change in equivalent_changes(lab, design)],
+)
+def test_changes_listed_as_equivalent_get_full_points(lab: str, solution: str, change: str) -> None:
+    assert uncaught(lab, solution, [change]) == [change]
 
 
 def test_a_mutant_can_be_an_edit_of_an_alternative_solution() -> None:

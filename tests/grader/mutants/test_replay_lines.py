@@ -27,6 +27,8 @@ LABS = [lab for lab in labs() if is_simulated(lab)]
 
 
 @pytest.mark.slow
+@pytest.mark.sample(1)
+@pytest.mark.timeout(3600)
 @pytest.mark.parametrize("lab", LABS)
 def test_a_stored_counterexample_stays_legal_and_repeatable_when_it_is_shrunk(lab, count, monkeypatch):
     monkeypatch.setattr(explain_failure, "MAX_SHRINK_WORK", count(5_000, explain_failure.MAX_SHRINK_WORK))
@@ -50,6 +52,7 @@ def test_no_correct_solution_fails_a_stored_line(lab):
 
 
 @pytest.mark.soak
+@pytest.mark.sample(30)
 @for_each_mutant(LABS)
 def test_no_correct_solution_fails_the_line_of_a_listed_mutant(mutant):
     assert problems_with_report(mutant) == []

@@ -18,6 +18,7 @@ def with_tier(solution: TrivialSolution):
     return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
 
 
+@pytest.mark.sample(8)
 @pytest.mark.parametrize("solution", [with_tier(solution) for solution in trivial_solutions()])
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)

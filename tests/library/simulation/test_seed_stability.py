@@ -62,6 +62,7 @@ def test_the_adversary_makes_the_same_decisions_in_every_python(version):
 
 
 @pytest.mark.cluster
+@pytest.mark.sample(1)
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("version", OTHERS)
 def test_a_sample_of_the_tests_passes_in_every_python(version, count):
