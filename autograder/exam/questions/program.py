@@ -9,12 +9,13 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from autograder.exam.questions.protocols import Protocol
-from ds101 import Message, Node, Timer, on, replay
+from ds101 import Message, Node, Timer, on
 from ds101.explorer.budgets import UNLIMITED
-from ds101.explorer.schedule import follow_schedule, token
 from ds101.explorer.search_config import SearchConfig
-from ds101.explorer.space import State, StateFeatures
-from ds101.explorer.view import StateReader, View
+from ds101.explorer.space import StateFeatures
+from ds101.explorer.stepper import Position, Rules, Stepper
+from ds101.explorer.steps import Step
+from ds101.explorer.view import View
 from ds101.world.effects import TimerKey
 
 LENGTH, MAX_DUPLICATES, MAX_REBOOTS = 8, 2, 1
@@ -54,57 +55,59 @@ class Program:
         exec(code, namespace)
         self.nodes = {name: namespace[kind] for name, kind in protocol.nodes.items()}
         # `replay` is too slow for thousands of schedules, and has no step for a message that its receiver ignores.
-        self._space = SearchConfig(self.nodes, {}, "set").space(UNLIMITED, StateFeatures(idle=True))
-        self._reader = StateReader(self._space)
-        self._start = follow_schedule(self._space, "")[-1][2]
-        self._moves: dict[State, dict[Event, tuple[str, State]]] = {}
+        rules = Rules(
+            SearchConfig(self.nodes, {}, "set"),
+            UNLIMITED,
+            StateFeatures(),
+            reboot=frozenset(protocol.rebooting),
+            crashes_in_handlers=False,  # Such a crash is hard to describe on paper.
+        )
+        self._stepper = Stepper(rules)
+        self._moves: dict[Position, dict[Event, Position]] = {}
 
     @cached_property
     def groups(self) -> list[Group]:
         """The groups that have several schedules of both sorts, so that counting steps reveals no answer."""
         groups: dict[object, Group] = defaultdict(lambda: Group([], []))
-        for schedule, breaks in self._schedules((), self._start, 0, 0, broken=False):
+        for schedule, breaks in self._schedules((), self._stepper.first, 0, 0, broken=False):
             group = groups[len(without_duplicates(schedule)), *sorted(event.kind for event in schedule)]
             (group.breaking if breaks else group.safe).append(schedule)
         return [group for group in groups.values() if min(map(len, group)) >= MIN_GROUP_SIZE]
 
     def views(self, schedule: Schedule) -> list[View]:
-        """Replay a schedule, and return the state at the start and after each step."""
-        state, tokens = self._start, ""
-        views = [replay(self.nodes, tokens).view]
+        """Return the state at the start of a schedule and after each step."""
+        positions = [self._stepper.first]
         for event in schedule:
-            step, after = self._moves_from(state)[event]
-            if after == state:
-                views.append(views[-1])
-            else:
-                state, tokens = after, f"{tokens} {step}"
-                views.append(replay(self.nodes, tokens).view)
-        return views
+            positions.append(self._moves_from(positions[-1])[event])
+        return [self._view(position) for position in positions]
 
     def breaks(self, schedule: Schedule) -> bool:
         """Return whether the property is false after some step. Impossible steps do nothing."""
-        state = self._start
+        position = self._stepper.first
         for event in schedule:
-            _, state = self._moves_from(state).get(event, ("", state))
-            if not self._holds(state):
+            position = self._moves_from(position).get(event, position)
+            if not self._holds(position):
                 return True
         return False
 
-    def _holds(self, state: State) -> bool:
-        return self.protocol.holds(View(self._reader, state))
+    def _view(self, position: Position) -> View:
+        return View(self._stepper.reader, position.state)
+
+    def _holds(self, position: Position) -> bool:
+        return self.protocol.holds(self._view(position))
 
     def _schedules(
-        self, prefix: Schedule, state: State, duplicates: int, reboots: int, *, broken: bool
+        self, prefix: Schedule, position: Position, duplicates: int, reboots: int, *, broken: bool
     ) -> Iterator[tuple[Schedule, bool]]:
         """Yield each schedule that starts with `prefix` and has a fault, and whether it breaks the property."""
         if duplicates > MAX_DUPLICATES or reboots > MAX_REBOOTS:
             return
-        broken = broken or not self._holds(state)
+        broken = broken or not self._holds(position)
         if len(prefix) == LENGTH:
             if duplicates or reboots:
                 yield prefix, broken
             return
-        for event, (_, after) in self._moves_from(state).items():
+        for event, after in self._moves_from(position).items():
             is_duplicate = event.is_delivery and event in prefix
             is_reboot = event.kind == REBOOT
             # A reboot at either end cannot matter, so it would mark a schedule as safe.
@@ -113,30 +116,32 @@ class Program:
                     (*prefix, event), after, duplicates + is_duplicate, reboots + is_reboot, broken=broken
                 )
 
-    def _moves_from(self, state: State) -> dict[Event, tuple[str, State]]:
-        """Return the possible events, with their tokens for `replay` and the states after them."""
-        if state not in self._moves:
+    def _moves_from(self, position: Position) -> dict[Event, Position]:
+        """Return the possible events, with the positions after them."""
+        if position not in self._moves:
             # Sorting keeps a seed's questions independent of the order in which the model checker finds moves.
-            self._moves[state] = dict(sorted(self._find_moves(state)))
-        return self._moves[state]
+            self._moves[position] = dict(sorted(self._find_moves(position)))
+        return self._moves[position]
 
-    def _find_moves(self, state: State) -> Iterator[tuple[Event, tuple[str, State]]]:
-        space = self._space
-        for step, after in space.moves(state, space.unpack(state)):
-            assert not step.error, step.error
-            if step.point is not None:  # A crash in the middle of a handler is hard to describe on paper.
-                continue
-            node, text = space.names[step.position], token(space, state, step)
-            if step.kind == "crash" and node in self.protocol.rebooting:
-                moves = space.moves(after, space.unpack(after))
-                restarted = next(result for move, result in moves if move.kind == "restart" and move.point is None)
-                yield Event(f"{node} reboots", REBOOT), (f"{text} {node}.restart", restarted)
-            elif isinstance(step.event, TimerKey):
-                yield Event(f"{step.event.type} fires at {node}", step.event.type), (text, after)
-            elif step.kind == "deliver":
-                assert isinstance(step.event, int)
-                envelope = space.messages.envelopes[step.event]
-                # Without the names of its fields, a message fits on one line of the table.
-                fields = ", ".join(map(repr, json.loads(envelope.body).values()))
-                words = f"{node} receives {envelope.type}({fields}) from {envelope.src}"
-                yield Event(words, envelope.type, is_delivery=True), (text, after)
+    def _find_moves(self, position: Position) -> Iterator[tuple[Event, Position]]:
+        for move in self._stepper.moves(position):
+            assert not move.failure, move.failure
+            if event := self._event_of(move.step):
+                yield event, move.after
+
+    def _event_of(self, step: Step) -> Event | None:
+        """Describe a step, or return None for a kind of step that a question does not use, such as a partition."""
+        space = self._stepper.space
+        node = space.names[step.position]
+        if step.kind == "crash":
+            return Event(f"{node} reboots", REBOOT)
+        if isinstance(step.event, TimerKey):
+            return Event(f"{step.event.type} fires at {node}", step.event.type)
+        if step.kind != "deliver":
+            return None
+        assert isinstance(step.event, int)
+        envelope = space.messages.envelopes[step.event]
+        # Without the names of its fields, a message fits on one line of the table.
+        fields = ", ".join(map(repr, json.loads(envelope.body).values()))
+        words = f"{node} receives {envelope.type}({fields}) from {envelope.src}"
+        return Event(words, envelope.type, is_delivery=True)
