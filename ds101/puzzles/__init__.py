@@ -8,6 +8,8 @@ True
 
 - api.py               the entry points, `play_level` and `puzzle`
 - widget.py            `Puzzle`, which handles the player's clicks
+- state.py             what the clicks change: the current view, the fix and the attack on it
+- views.py             the HTML of the three views: the game, the editor and the attack
 - game.py              the moves so far, and which positions are known to be won or lost
 - solver.py            what counts as a win, and the search for one
 - attack.py            the model checker's attack on a fix
