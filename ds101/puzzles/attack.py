@@ -17,9 +17,9 @@ from ds101.browser.cells import format_error
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.predicates import MemoizedPredicate
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
-from ds101.explorer.stepper import Move, Position, Rules, Stepper
+from ds101.explorer.stepper import Move, Position, Stepper
 from ds101.puzzles.game import Game
-from ds101.puzzles.level import LoadedLevel, load
+from ds101.puzzles.level import Level, LoadedLevel, load
 from ds101.puzzles.solver import Solver
 from ds101.text import counted
 from ds101.units import Seconds
@@ -37,11 +37,13 @@ MAX_FAIR_MOVES = 120
 class Attack:
     """An attack on a fix for a level. It does its work in `advance`.
 
+    `seconds` limits the two searches. The progress check always plays all of its runs, which are short.
+
     Attributes:
-        verdict: None while the attack is running. It is HOLDS only if both searches were exhaustive, and INCONCLUSIVE
-            if one of them reached a limit without finding a counterexample.
+        verdict: None while the attack is running. It is HOLDS only if the last search was exhaustive, in which case it
+            has covered every run of the first. Otherwise, a fix without a counterexample is INCONCLUSIVE.
         summary: The result in a few sentences.
-        is_accepted: True if the fix makes progress and no counterexample was found.
+        is_accepted: True if the fix has been through all three phases, and none of them found a problem.
         error: The traceback, if the fix could not be run.
         fixed: The level with the fix, if it could be loaded.
         game: If there is a counterexample, the game in which it takes place.
@@ -62,7 +64,7 @@ class Attack:
         self._work = self._phases(name, fix)
 
     def advance(self) -> None:
-        """Do a short part of the attack."""
+        """Continue the attack for one time slice of a search, or for one run of the progress check."""
         try:
             with handler_timeout(STUCK_AFTER):
                 next(self._work, None)
@@ -82,7 +84,11 @@ class Attack:
     def _phases(self, name: str, fix: str) -> Iterator[None]:
         self.fixed = load(name, fix)
         level = self.fixed.level
-        coarse = _stepper(level.rules())
+        try:
+            coarse = Stepper(level.rules())
+        except (ImpossibleStep, MalformedSchedule):
+            yield from self._search_without_opening(level)
+            return
         searches = [Solver(coarse, coarse.first, level.attack_limit)]
         yield from self._search(searches[0], share=0.75)
         # Even a slow computer must search deep enough to find a bug like the original one.
@@ -98,6 +104,17 @@ class Attack:
             yield from self._search(searches[1], share=1.0)
         if self.verdict is None:
             self._conclude(*searches)
+
+    def _search_without_opening(self, level: Level) -> Iterator[None]:
+        """Search from the initial state, and reject the fix even if there is no counterexample.
+
+        The level's budgets and limit only suffice after its opening, so this search can miss even the original bug.
+        """
+        stepper = Stepper(replace(level.rules(), start=""))
+        yield from self._search(Solver(stepper, stepper.first, level.attack_limit), share=1.0)
+        if self.verdict is None:
+            problem = "The model checker cannot judge your fix, because it cannot replay the opening of this level."
+            self._end(Verdict.INCONCLUSIVE, f"{problem} Keep these steps possible: `{level.start}`.")
 
     def _search(self, solver: Solver, share: float) -> Iterator[None]:
         """Search for a counterexample, for at most this share of the remaining time."""
@@ -120,7 +137,7 @@ class Attack:
         for seed in range(FAIR_RUNS):
             if failure := _failing_run(stepper, finishes, seed):
                 failures.append(failure)
-            if len(failures) == ENOUGH_FAILURES or monotonic() > self._deadline:
+            if len(failures) == ENOUGH_FAILURES:
                 break
             yield
         if failures:
@@ -158,14 +175,6 @@ class Attack:
         self.summary = summary
 
 
-def _stepper(rules: Rules) -> Stepper:
-    """Return a stepper that begins after the level's opening, or without it if the fix sends other messages."""
-    try:
-        return Stepper(rules)
-    except (ImpossibleStep, MalformedSchedule):
-        return Stepper(replace(rules, start=""))
-
-
 def _reaches(solver: Solver, goal_number: int) -> bool:
     stepper = solver.stepper
     return any(stepper.holds(stepper.goals[goal_number], position.state) for position in solver.reached_by)
@@ -191,11 +200,11 @@ def _failing_run(stepper: Stepper, finishes: MemoizedPredicate, seed: int) -> tu
             deliveries = [move for move in moves if move.step.kind not in ("fire", "lose")]
             moves = deliveries or [move for move in moves if move.step.kind == "fire"]
         if not moves:
-            return played, _no_progress(played, "the run ends", finishes)
+            return played, _no_progress(played, "At the end, no message or timer is left.", finishes)
         if position in forced:
-            return played, _no_progress(played, "the last moves repeat forever", finishes)
+            return played, _no_progress(played, "The last moves repeat forever.", finishes)
         if len(played) == MAX_FAIR_MOVES:
-            return played, _no_progress(played, f"{MAX_FAIR_MOVES} moves pass", finishes)
+            return played, _no_progress(played, f"The run was stopped after {MAX_FAIR_MOVES} moves.", finishes)
         if len(moves) == 1 and len(played) >= hostile_moves:
             forced.add(position)
         else:
@@ -210,8 +219,9 @@ def _failing_run(stepper: Stepper, finishes: MemoizedPredicate, seed: int) -> tu
 
 
 def _no_progress(played: list[Move], ending: str, finishes: MemoizedPredicate) -> str:
-    losses = "only one message" if any(move.step.kind == "lose" for move in played) else "nothing"
+    has_loss = any(move.step.kind == "lose" for move in played)
+    losses = "only one message is lost" if has_loss else "no message is lost"
     return (
-        f"Your fix does not make progress. The network loses {losses}, but {ending}, and this has not become true: "
-        f"{finishes.sentence}"
+        f"Your fix does not make progress. Although {losses} in this run, it fails to achieve this: "
+        f"{finishes.sentence} {ending}"
     )

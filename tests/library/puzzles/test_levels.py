@@ -2,13 +2,15 @@
 
 from importlib import import_module
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from ds101 import Verdict, replay
 from ds101.explorer.schedule import format_schedule
 from ds101.explorer.stepper import Stepper
-from ds101.puzzles.attack import Attack
+from ds101.puzzles import attack as attack_module
+from ds101.puzzles.attack import FAIR_RUNS, Attack
 from ds101.puzzles.game import Game
 from ds101.puzzles.level import LEVELS, load
 
@@ -20,12 +22,16 @@ def fixes_of(name):
     return import_module(f"puzzle_fixes.{name}")
 
 
-def attack(name, replacements):
+def fixed_code(name, replacements):
     code = load(name).code
     for old, new in replacements:
         assert code.count(old) == 1, old
         code = code.replace(old, new)
-    return Attack(name, code).finish()
+    return code
+
+
+def attack(name, replacements):
+    return Attack(name, fixed_code(name, replacements)).finish()
 
 
 @pytest.mark.parametrize("name", LEVELS)
@@ -88,6 +94,29 @@ def test_code_that_cannot_run_gets_its_error(fix, message):
 def test_an_attack_that_runs_out_of_time_does_not_accept_the_fix():
     result = Attack("double_charge", load("double_charge").code, seconds=0).finish()
     assert not result.is_accepted
+
+
+def test_the_progress_check_plays_all_of_its_runs_after_the_deadline(monkeypatch):
+    failing_run = Mock(return_value=None)
+    monkeypatch.setattr(attack_module, "_failing_run", failing_run)
+    monkeypatch.setattr(attack_module, "monotonic", lambda: 100.0 if failing_run.called else 0.0)
+    code = fixed_code("double_charge", next(iter(fixes_of("double_charge").RIGHT.values())))
+    Attack("double_charge", code, seconds=10).finish()
+    assert failing_run.call_count == FAIR_RUNS
+
+
+@pytest.mark.parametrize(("old", "new"), [("Prepare", "Ask"), ("Promise", "PromiseReply")])
+def test_renaming_a_message_of_the_opening_does_not_pass_for_a_fix(old, new):
+    result = Attack("paxos", load("paxos").code.replace(old, new)).finish()
+    assert result.verdict is Verdict.INCONCLUSIVE
+    assert not result.is_accepted
+    assert "Keep these steps possible: `p1>a1.Prepare" in result.summary
+
+
+def test_an_exception_that_prevents_the_opening_is_shown_as_a_counterexample():
+    result = attack("paxos", [("self.promised = 0", "self.promised = 1 // 0")])
+    assert result.verdict is Verdict.BROKEN
+    assert "ZeroDivisionError" in result.counterexample[-1].failure.error
 
 
 def test_a_handler_that_reads_the_clock_is_not_accepted():

@@ -11,7 +11,7 @@ WRONG = {
         [REMEMBER, (DEBIT + REPLY, f"{FIRST_TIME}    {DEBIT}    {REPLY}")],
         "repeat forever",
     ),
-    "the shop never retries": ([("        self.set_timer(Retry(), after=1.0)\n", "")], "the run ends"),
+    "the shop never retries": ([("        self.set_timer(Retry(), after=1.0)\n", "")], "no message or timer is left"),
     "the shop waits longer": ([("after=1.0", "after=60.0")], "at most once"),
-    "the bank never debits the account": ([(DEBIT, "")], "loses nothing"),
+    "the bank never debits the account": ([(DEBIT, "")], "no message is lost"),
 }
