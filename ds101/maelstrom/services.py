@@ -26,7 +26,7 @@ MALFORMED_REQUEST = 12
 KEY_DOES_NOT_EXIST = 20
 PRECONDITION_FAILED = 22
 
-MAX_STALE_READS = 3  # How many stale replies a client of seq-kv gets before it has a chance to see the latest change.
+MIN_STALE_READS = 3  # How many stale replies a client of seq-kv gets before it has a chance to see the latest change.
 MAX_VERSIONS_BEHIND = 32  # How many changes a client of seq-kv can lag behind.
 LWW_REPLICAS = (
     3  # With more, a program that retries a read a few times would miss a value more often than in Maelstrom.
@@ -112,12 +112,12 @@ class _Session:
     """
 
     version: int = 0
-    missed: deque[int] = field(default_factory=lambda: deque(maxlen=MAX_STALE_READS))
+    missed: deque[int] = field(default_factory=lambda: deque(maxlen=MIN_STALE_READS))
 
     @property
     def is_overdue(self) -> bool:
         """Whether all of the last few stale replies missed a change that the client still has not seen."""
-        return len(self.missed) == MAX_STALE_READS and self.version < self.missed[0]
+        return len(self.missed) == MIN_STALE_READS and self.version < self.missed[0]
 
 
 class SequentialStore(KeyValueStore):

@@ -19,6 +19,9 @@ from ds101.maelstrom.body import Body
 from ds101.maelstrom.figures import Percentiles
 from ds101.maelstrom.settings import Settings
 
+# A program may keep its data in seq-kv or lww-kv, whose reads are stale until they have been repeated often enough.
+MAX_STALE_READS = 24
+
 # A client's requests. The generator is sent each reply, which may be an error, or None if there was no reply.
 Requests = Generator[Body, Body | None, None]
 

@@ -14,15 +14,13 @@ from typing import Any, NamedTuple
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.history import Operation
 from ds101.maelstrom.body import Body
-from ds101.maelstrom.workloads.base import Finding, Requests
+from ds101.maelstrom.workloads.base import MAX_STALE_READS, Finding, Requests
 from ds101.maelstrom.workloads.evidence import step
 from ds101.maelstrom.workloads.replies import shown
 from ds101.text import counted
 
 MAX_KEYS = 256  # that the final reads cover
 KEYS_PER_READ = 8
-# A program may keep its data in seq-kv or lww-kv, whose reads are stale until they have been repeated often enough.
-MAX_STALE_READS = 24
 MAX_REPEATED_READS = 3 * MAX_STALE_READS  # requests per node
 
 NAME = "replicas agree"

@@ -224,12 +224,15 @@ def _check_committed_offsets(logs: Logs) -> Finding:
         for operation in logs.operations
         if operation.request.type == "list_committed_offsets" and operation.outcome == "ok"
     ]
+    listed = sum(len(listing.reply["offsets"] or {}) for listing in listings)
     if not listings:
         result = inconclusive("No list_committed_offsets request succeeded.")
     elif not logs.entries:
         result = inconclusive("No message is known to be in any log.")
+    elif not listed:
+        result = inconclusive("No reply to list_committed_offsets contained an offset.")
     else:
-        result = holds(counted(sum(len(listing.reply["offsets"] or {}) for listing in listings), "listed offset"))
+        result = holds(counted(listed, "listed offset"))
     return _finding("committed offsets", _find_early_commits(logs, listings), result)
 
 

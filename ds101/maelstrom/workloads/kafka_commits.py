@@ -16,14 +16,11 @@ from typing import NamedTuple
 from ds101.checks.result import broken, holds, inconclusive
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
-from ds101.maelstrom.workloads.base import Finding, Requests
+from ds101.maelstrom.workloads.base import MAX_STALE_READS, Finding, Requests
 from ds101.maelstrom.workloads.evidence import step
 from ds101.maelstrom.workloads.kafka_logs import MAX_KEYS, is_usable
 from ds101.maelstrom.workloads.replies import shown
 from ds101.text import counted, join_names
-
-# A program may keep offsets in seq-kv or lww-kv, whose reads are stale until they have been repeated often enough.
-MAX_STALE_LISTINGS = 24
 
 NAME = "no lost commits"
 STATEMENT = "At the end of the test, every node lists the offsets that clients committed."
@@ -74,7 +71,7 @@ def final_listings(required: dict[str, Commit]) -> Requests:
 
 
 def _list_until_caught_up(keys: list[str], required: dict[str, Commit]) -> Generator[Body, Body | None, bool]:
-    for _ in range(MAX_STALE_LISTINGS):
+    for _ in range(MAX_STALE_READS):
         request = Body("list_committed_offsets", keys=keys)
         reply = yield request
         if reply is None:
@@ -105,7 +102,7 @@ def check_commits(history: History, final: History, nodes: Sequence[str]) -> Fin
         if all(_listed(listing.reply, key) < commit.offset for listing in listings[node, key])
     ]
     evidence: list[Operation] = []
-    if lost := [pair for pair in behind if len(listings[pair]) >= MAX_STALE_LISTINGS]:
+    if lost := [pair for pair in behind if len(listings[pair]) >= MAX_STALE_READS]:
         node, key = lost[0]
         commit, listing = required[key], listings[node, key][-1]
         evidence = [commit.operation, listing]

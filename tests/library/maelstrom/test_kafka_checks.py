@@ -10,9 +10,10 @@ from hypothesis import strategies as st
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.settings import Settings
+from ds101.maelstrom.workloads.base import MAX_STALE_READS
 from ds101.maelstrom.workloads.kafka import Kafka
 from ds101.maelstrom.workloads.kafka_checks import MAX_EMPTY_POLLS
-from ds101.maelstrom.workloads.kafka_commits import MAX_STALE_LISTINGS, required_commits
+from ds101.maelstrom.workloads.kafka_commits import required_commits
 from ds101.verdict import Verdict
 
 SAFETY = {"unique offsets", "no duplicates", "no phantom messages", "monotonic offsets", "no skipped messages"}
@@ -139,8 +140,8 @@ def test_every_node_must_list_a_commit_that_may_have_been_the_last(commits, lowe
         return finding.result.verdict
 
     assert verdict(lowest_allowed, 1) is Verdict.HOLDS
-    assert verdict(lowest_allowed - 1, MAX_STALE_LISTINGS - 1) is Verdict.INCONCLUSIVE
-    assert verdict(lowest_allowed - 1, MAX_STALE_LISTINGS) is Verdict.BROKEN
+    assert verdict(lowest_allowed - 1, MAX_STALE_READS - 1) is Verdict.INCONCLUSIVE
+    assert verdict(lowest_allowed - 1, MAX_STALE_READS) is Verdict.BROKEN
 
 
 def test_either_of_two_concurrent_commits_may_be_the_last():
@@ -151,6 +152,14 @@ def test_either_of_two_concurrent_commits_may_be_the_last():
 def test_nothing_holds_without_evidence():
     assert not with_verdict(Verdict.HOLDS, check([send(1, "info")]))
     assert with_verdict(Verdict.HOLDS, check([send(1, 0), poll(0)])) == {"well-formed replies"}
+
+
+@pytest.mark.parametrize("offsets", [{}, None])
+def test_committed_offsets_hold_only_once_an_offset_was_listed(offsets):
+    empty = operation(Body("list_committed_offsets", keys=["k"]), Body("list_committed_offsets_ok", offsets=offsets))
+    main = [send(1, 0), poll(0, (0, 1)), commit(0), empty]
+    assert check(main)["committed offsets"].result.verdict is Verdict.INCONCLUSIVE
+    assert check(main, [listing(0)])["committed offsets"].result.verdict is Verdict.HOLDS
 
 
 @pytest.mark.parametrize("messages", [[], {"k": "ab"}, {"k": [[0]]}, {"k": [[True, 1]]}, {"k": [[float("nan"), 1]]}])

@@ -118,8 +118,8 @@ def test_correct_servers_of_different_designs_pass(make_server):
     assert set(verdicts.values()) == {Verdict.HOLDS}
 
 
-@pytest.mark.parametrize("forgetful_nodes", [["n1"], ["n0", "n1"]])
-def test_a_node_that_lists_no_commits_fails_only_the_extra_check(forgetful_nodes):
+@pytest.mark.parametrize(("forgetful_nodes", "listed"), [(["n1"], Verdict.HOLDS), (["n0", "n1"], Verdict.INCONCLUSIVE)])
+def test_a_node_that_lists_no_commits_fails_only_the_extra_check(forgetful_nodes, listed):
     server = Server()
 
     def handle(node, request):
@@ -129,6 +129,7 @@ def test_a_node_that_lists_no_commits_fails_only_the_extra_check(forgetful_nodes
 
     _, verdicts = run(handle)
     assert verdicts.pop("no lost commits") is Verdict.BROKEN
+    assert verdicts.pop("committed offsets") is listed
     assert set(verdicts.values()) == {Verdict.HOLDS}
 
 

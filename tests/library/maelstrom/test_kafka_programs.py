@@ -32,9 +32,11 @@ def verdicts_of(program, folder):
             recovery_time=0,
         )
         run = run_test(settings, folder)
-        if len({each.node for each in run.history if each.request.type == "send" and each.outcome == "ok"}) == 2:
+        senders = {each.node for each in run.history if each.request.type == "send" and each.outcome == "ok"}
+        has_commit = any(each.request.type == "commit_offsets" and each.outcome == "ok" for each in run.history)
+        if len(senders) == 2 and (has_commit or run.verdict is Verdict.BROKEN):
             return {finding.name: finding.result.verdict for finding in run.findings if finding.name in PROPERTIES}
-    raise AssertionError(f"the nodes acknowledged too few sends: {run.findings}")
+    raise AssertionError(f"the nodes acknowledged too few requests: {run.findings}")
 
 
 def test_the_example_passes(tmp_path):

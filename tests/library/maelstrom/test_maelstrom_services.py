@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from ds101.maelstrom.body import Body
-from ds101.maelstrom.services import MAX_STALE_READS, MAX_VERSIONS_BEHIND, SERVICES
+from ds101.maelstrom.services import MAX_VERSIONS_BEHIND, MIN_STALE_READS, SERVICES
 
 STORES = ["lin-kv", "seq-kv", "lww-kv"]
 NODES = ["n0", "n1", "n2"]
@@ -198,7 +198,7 @@ def test_no_fixed_number_of_reads_is_certain_to_catch_up():
     def last_read(seed):
         store = SERVICES["seq-kv"](Random(seed))
         store.handle("n0", write("x", 1))
-        return [store.handle("n1", read("x")).get("value") for _ in range(MAX_STALE_READS + 3)][-1]
+        return [store.handle("n1", read("x")).get("value") for _ in range(MIN_STALE_READS + 3)][-1]
 
     assert {last_read(seed) for seed in range(100)} == {None, 1}
 
