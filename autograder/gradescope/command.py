@@ -19,7 +19,9 @@ def gradescope(
     lab: Annotated[str, typer.Argument(metavar="LAB", help="Name of the lab, such as lab01.")],
     output: Annotated[
         Path | None,
-        typer.Option("--output", "-o", help="Zip file to write.", show_default="dist/LAB-gradescope.zip"),
+        typer.Option(
+            "--output", "-o", metavar="FILE", help="Zip file to write.", show_default="dist/LAB-gradescope.zip"
+        ),
     ] = None,
     visibility: Annotated[
         Visibility,

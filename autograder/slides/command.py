@@ -11,10 +11,11 @@ import typer
 def slides(
     chapters: Annotated[
         list[str] | None,
-        typer.Argument(metavar="CHAPTER", help="Chapters, such as 08. By default, all chapters are built."),
+        typer.Argument(metavar="CHAPTER", help="Chapters to build, such as 08.", show_default="all"),
     ] = None,
     output: Annotated[
-        Path | None, typer.Option(help="Folder for the decks. By default, build/slides in the course folder.")
+        Path | None,
+        typer.Option(metavar="FOLDER", help="Folder for the decks.", show_default="build/slides in the course folder"),
     ] = None,
 ) -> None:
     """Build lecture slides, as one HTML file per chapter that works offline."""

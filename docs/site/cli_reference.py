@@ -81,7 +81,8 @@ def _names(parameter: Any) -> str:
 
 def _description(parameter: Any) -> str:
     default = parameter.show_default if isinstance(parameter.show_default, str) else parameter.default
-    text = f"{parameter.help} Default: {default}." if default else parameter.help
+    has_default = bool(default) or type(default) in (int, float)  # Zero is worth stating, but False is not.
+    text = f"{parameter.help} Default: {default}." if has_default else parameter.help
     return re.sub(r"--\w[\w-]*", r"`\g<0>`", text)  # Outside of code, Sphinx would turn two hyphens into a dash.
 
 

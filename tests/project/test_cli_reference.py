@@ -25,3 +25,7 @@ def test_the_reference_has_the_same_options_as_the_help(command):
     output = CliRunner().invoke(app, [*command.split(), "--help"], env={"COLUMNS": "300"}).output
     plain = re.sub(r"\x1b\[[\d;]*m", "", output)
     assert set(re.findall(r"--[\w-]+", plain)) - {"--help"} == set(re.findall(r"--\w[\w-]*", SECTIONS[command]))
+
+
+def test_a_default_of_zero_is_stated():
+    assert re.search(r"`--latency MS`.* Default: 0\.", SECTIONS["maelstrom test"])
