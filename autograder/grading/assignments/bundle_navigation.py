@@ -59,11 +59,11 @@ def _readmes(files: Mapping[str, bytes], units: Mapping[str, Unit]) -> dict[str,
     # The build system is slow to import, and most users of this package never need it.
     from ds101.notebooks.navigation import COURSE_README, EMPTY_TABLE, README_TABLE, TABLE_PAGES, with_course_table
 
-    texts = {name: files[name].decode(errors="replace").replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
+    pages = {name: files[name].decode(errors="replace").replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
     # An instructor's own course/README.md replaces ours, but students still need the table.
-    if COURSE_README in texts and not README_TABLE.search(texts[COURSE_README]):
-        texts[COURSE_README] += f"\n\n{EMPTY_TABLE}"
-    return {name: with_course_table(text, units, name).encode() for name, text in texts.items()}
+    if COURSE_README in pages and not README_TABLE.search(pages[COURSE_README]):
+        pages[COURSE_README] += f"\n\n{EMPTY_TABLE}"
+    return {name: with_course_table(text, units, name).encode() for name, text in pages.items()}
 
 
 def _released_units(units: Mapping[str, Unit], selection: Selection) -> dict[str, Unit]:
