@@ -14,10 +14,11 @@ from itertools import islice
 from typing import NamedTuple
 
 from autograder.mutants import Mutant, mutants_of
-from benchmarks.earlier_release import NODE_LABS
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.specification import Effort, Parts, Property, find_lab
 from ds101.labs.stages.base import BaseStage, TrialStage, stages_of
+
+NODE_LABS = [f"lab{number:02d}" for number in range(2, 14)]
 
 
 class Catch(NamedTuple):
