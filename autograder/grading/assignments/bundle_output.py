@@ -11,11 +11,9 @@ from pathlib import Path
 
 from autograder.grading.course import Course, CourseError
 from autograder.installation import GRADER, IS_INSTALLED, LIBRARY
-from ds101.labs.own_labs import COURSE_RECORD
+from autograder.shared_folders import is_bundle
 
-MARKER = ".ds101-bundle"  # A bundle without the library has nothing else by which to recognize it.
 MARKER_TEXT = b"`ds101 release` wrote this folder, and replaces it when it runs again.\n"
-NEVER_IN_A_BUNDLE = ("solutions", "autograder", "my_course.py", COURSE_RECORD, ".git")
 
 
 def write_bundle(course: Course, folder: Path, files: dict[str, bytes], originals: Iterable[Path]) -> list[Path]:
@@ -45,18 +43,11 @@ def _check_destination(course: Course, folder: Path) -> None:
     packages = [LIBRARY.parent, GRADER.parent] if IS_INSTALLED else [LIBRARY, GRADER]
     protected = [path.resolve() for path in (course.root, *material, *packages)]
     is_occupied = target.exists() and any(target.iterdir())
-    if is_occupied and (not _is_bundle(target) or any(path.is_relative_to(target) for path in protected)):
+    if is_occupied and (not is_bundle(target) or any(path.is_relative_to(target) for path in protected)):
         raise CourseError(f"{folder} already contains other files. Choose an empty folder.")
     for path in protected:
         if path != course.root.resolve() and target.is_relative_to(path):
             raise CourseError(f"The bundle cannot be written inside {path}. Choose another folder.")
-
-
-def _is_bundle(folder: Path) -> bool:
-    # The library alone proves nothing, because a clone and site-packages have it too.
-    has_course = all((folder / name).is_file() for name in ("ds101/__init__.py", "nbgrader_config.py"))
-    has_assignments = (folder / MARKER).is_file() and not (folder / "nbgrader_config.py").exists()
-    return (has_course or has_assignments) and not any((folder / name).exists() for name in NEVER_IN_A_BUNDLE)
 
 
 def _write(folder: Path, files: dict[str, bytes], day: date) -> list[Path]:

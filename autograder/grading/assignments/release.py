@@ -26,7 +26,7 @@ from autograder.grading.assignments.bundle_contents import (
 )
 from autograder.grading.assignments.bundle_leaks import MIN_LEAKED_LINES, REGION, leaks
 from autograder.grading.assignments.bundle_navigation import with_navigation
-from autograder.grading.assignments.bundle_output import MARKER, MARKER_TEXT, write_bundle
+from autograder.grading.assignments.bundle_output import MARKER_TEXT, write_bundle
 from autograder.grading.assignments.edited_sources import edited_sources
 from autograder.grading.assignments.hub_bundle import for_hub
 from autograder.grading.assignments.partial_bundle import selected_files
@@ -34,6 +34,7 @@ from autograder.grading.assignments.point_overrides import with_points
 from autograder.grading.assignments.release_checks import Layout, assignment_problems, release_problems
 from autograder.grading.assignments.selection import Selection, has_library, read_selection
 from autograder.grading.course import Course, CourseError, open_course
+from autograder.shared_folders import MARKER
 from ds101 import __version__
 from ds101.labs import own_labs
 from ds101.student_copy.upgrade import CHAPTER, without_outputs

@@ -9,6 +9,7 @@ import pytest
 from nbgrader_assignments import cell, write
 
 from autograder.gradescope.command import gradescope
+from autograder.grading.assignments.bundle_output import write_bundle
 from autograder.grading.course import CourseError, open_course
 
 pytestmark = pytest.mark.grading
@@ -29,6 +30,15 @@ def test_the_archive_is_not_written_where_students_would_receive_it(folder: str)
     with pytest.raises(CourseError, match="Students can receive"):
         gradescope("ps1", Path(folder, "autograder.zip"))
     assert not list(Path().rglob("*.zip"))
+
+
+@pytest.mark.parametrize("bundle", ["dist/week2", "dist/jupyterhub", "week2"])
+@pytest.mark.parametrize("names", [[".ds101-bundle"], ["ds101/__init__.py", "nbgrader_config.py"]])
+@pytest.mark.parametrize("subfolder", [".", "new/folder"])
+def test_the_archive_is_not_written_into_a_bundle_of_any_name(bundle: str, names: list[str], subfolder: str) -> None:
+    write_bundle(open_course(), Path(bundle), dict.fromkeys(names, b""), [Path("nbgrader_config.py")])
+    with pytest.raises(CourseError, match="Students can receive"):
+        gradescope("ps1", Path(bundle, subfolder, "autograder.zip"))
 
 
 @pytest.mark.slow
