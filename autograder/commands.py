@@ -368,6 +368,7 @@ def export(
             raise FolderError(
                 f"Cannot write {output} ({error.strerror}). Choose another file with --output."
             ) from error
+        typer.echo(f"Wrote {output}", err=True)
     finish(outcome, err=True)
 
 

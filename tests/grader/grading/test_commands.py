@@ -46,7 +46,7 @@ def test_grade_accepts_new_and_former_flags(flags: str, expected: Options, monke
 @pytest.mark.parametrize(("output", "lms"), [("--output", "--format"), ("-o", "--format"), ("--to", "--for")])
 def test_export_accepts_new_and_former_flags(output: str, lms: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("autograder.grading.lms.export.export", lambda course, lab, system, outcome, **_: system)
-    ds101(f"export lab01 {output} grades.csv {lms} canvas")
+    assert "Wrote grades.csv" in ds101(f"export lab01 {output} grades.csv {lms} canvas")
     assert Path("grades.csv").read_text() == "canvas"
 
 
