@@ -27,6 +27,7 @@ from packaging.utils import canonicalize_name
 from paths import ROOT
 from requirements import CONDA, CONDA_PYTHON, require
 
+GIT_TAG = "release"
 KINDS = ("venv", "conda", "user")
 INHERITED_VARIABLES = ("LANG", "LC_ALL", "TMPDIR", "DS101_IGNORE_SAVED_COUNTEREXAMPLES")
 SCRIPT = (
@@ -114,14 +115,15 @@ def build_wheels(folder: Path) -> None:
 
 
 def commit_working_tree(folder: Path) -> None:
-    """Create a repository whose only commit holds the checkout's files, including the uncommitted changes."""
+    """Create a repository whose only commit, `GIT_TAG`, holds the checkout's files with any uncommitted changes."""
     names = _run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).stdout
     for name in filter(None, names.split("\0")):
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, folder / name)
     settings = ("user.name=Test", "user.email=test@example.com", "commit.gpgsign=false", "core.compression=0")
-    for command in (["init"], ["add", "--force", "."], ["commit", "--message", "Add the working tree"]):
+    commit = ["commit", "--message", "Add the working tree"]
+    for command in (["init"], ["add", "--force", "."], commit, ["tag", "--no-sign", GIT_TAG]):
         _run("git", *(part for setting in settings for part in ("-c", setting)), *command, cwd=folder)
 
 

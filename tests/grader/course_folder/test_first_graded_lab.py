@@ -7,7 +7,7 @@ from zipfile import ZipFile
 import nbformat
 import pytest
 from grading_course import LAB, mutated, solved
-from installed import create_environment
+from installed import GIT_TAG, create_environment
 from paths import ROOT
 
 from autograder.grading.assignments.release import leaks
@@ -48,7 +48,7 @@ def install(environment, source, url, folder):
     """Install both packages with the documented commands."""
     if source == "git":
         (command,) = re.findall(r"^pip install .*", first_screen(), re.M)
-        run(environment, command.replace("URL", url), folder)
+        run(environment, command.replace("URL@TAG", f"{url}@{GIT_TAG}"), folder)
     else:
         environment.run("git", "clone", url, folder / "clone")
         commands = scripts(section("docs/instructors/installing.md", "Install from wheels"))
