@@ -48,7 +48,6 @@ EQUIVALENT = {  # By solution.
     "alternative 1": {
         "RaftNode.start: `1` for `0` (2)": ASSIGNED_LATER,
         "RaftNode.start: `1` for `0` (3)": ASSIGNED_LATER,
-        "RaftNode.start: without `self.voters: list[str] = []`": ASSIGNED_LATER,
         "RaftNode.start: without `self.match_index: dict[str, int] = {}`": ASSIGNED_LATER,
         "RaftNode.start: without `self.prev_index: dict[str, int] = {}`": ASSIGNED_LATER,
         "RaftNode.start: without `self.table: dict[str, str] = {}`": ASSIGNED_LATER,
@@ -85,7 +84,6 @@ EQUIVALENT = {  # By solution.
         "RaftNode.install_snapshot: `end >= self.commit_index` for `end > self.commit_index`": IDEMPOTENT,
     },
     "alternative 2": {
-        "Follower.start: without `self.voters: set[str] = set()`": ASSIGNED_LATER,
         "Follower.vote: `self.durable.vote == candidate` for "
         "`is_current and self.durable.vote == candidate`": "The node only repeats its vote.",
         "Follower.vote: without `if granted: ...`": EXTRA_ELECTION,
