@@ -34,7 +34,6 @@ EQUIVALENT = {  # By design.
         "`Operation(self.last, passenger, charge.card, self.incarnation)`": RELEARNED,
         "Client.begin: `Try(self.last, type(0)(), charge.within / TRIES)` for "
         "`Try(self.last, 0, charge.within / TRIES)`": "Both expressions are 0.",
-        "Client.begin: `1` for `0`": "The client makes one attempt fewer.",
         "Client.attempt: `timer.count <= REQUEST_TRIES` for "
         "`timer.count < REQUEST_TRIES`": "The client makes one more attempt before it cancels.",
         "Client.receive_refusal: `refused.incarnation >= self.incarnation` for "
