@@ -18,8 +18,8 @@ That is not enough for a resource that a `with` statement must close. An interru
 of `__enter__` or `__exit__`, and the resource would then stay open for as long as the traceback is kept. Such a
 resource registers these functions in `cleanup_methods`, and an interrupt inside one of them calls `close` first.
 
-An interrupt must not be raised inside a finalizer either, because Python ignores exceptions there. It is delivered
-again as soon as the finalizer returns.
+Python ignores an exception in a finalizer, and a closed cluster leaves objects with finalizers that the garbage
+collector may run at any later time. An interrupt that arrives in one is therefore delivered again once it has returned.
 """
 
 from __future__ import annotations
@@ -65,6 +65,8 @@ class DeferredInterrupts:
                 current = raw_signal.getsignal(INTERRUPT)
                 if type(current) is not Handler and callable(current):
                     raw_signal.signal(INTERRUPT, Handler(self, current))
+                if type(sys.unraisablehook) is not _UnraisableHook:
+                    sys.unraisablehook = _UnraisableHook(sys.unraisablehook)
             self._depth += 1
 
     def __exit__(self, *_: object) -> None:
@@ -127,7 +129,24 @@ def _innermost(frame: FrameType | None, functions: Container[CodeType]) -> Frame
 
 
 def _is_in_finalizer(frame: FrameType | None) -> bool:
-    return _innermost(frame, {finalize.__call__.__code__}) is not None
+    return _innermost(frame, {finalize.__call__.__code__, _UnraisableHook.__call__.__code__}) is not None
+
+
+class _UnraisableHook:
+    """Python's hook for an exception that it has to ignore, except that it delivers an interrupt again.
+
+    A `__del__` method or a weak reference's callback cannot be recognized on the stack, unlike a `weakref.finalize`.
+    """
+
+    def __init__(self, replaced: Callable[[sys.UnraisableHookArgs], object]) -> None:
+        self._replaced = replaced
+
+    def __call__(self, ignored: sys.UnraisableHookArgs) -> None:
+        is_interrupt = isinstance(ignored.exc_value, KeyboardInterrupt)
+        if is_interrupt and threading.current_thread() is threading.main_thread() and not sys.is_finalizing():
+            _interrupt_after_finalizer()
+        else:
+            self._replaced(ignored)
 
 
 def _interrupt_after_finalizer() -> None:

@@ -222,3 +222,33 @@ def test_an_interrupt_in_a_finalizer_is_raised_after_it_returns(finalizer) -> No
 
     with pytest.raises(KeyboardInterrupt), Door():  # An open resource keeps our handler installed.
         trigger_finalizer()
+
+
+def collect_with_a_destructor(action) -> None:
+    type("Destructible", (), {"__del__": lambda self: action()})()
+
+
+def collect_with_a_callback(action) -> None:
+    forgotten = Forgotten()
+    reference = weakref.ref(forgotten, lambda _: action())
+    del forgotten
+    assert reference() is None
+
+
+@pytest.mark.parametrize("collect", [collect_with_a_destructor, collect_with_a_callback])
+def test_an_interrupt_during_garbage_collection_is_not_lost_after_everything_is_closed(collect) -> None:
+    def collect_and_wait() -> None:
+        collect(interrupt_immediately)
+        wait_until(lambda: False)
+
+    Door().close()
+    with pytest.raises(KeyboardInterrupt):
+        collect_and_wait()
+
+
+def test_another_exception_during_garbage_collection_still_reaches_the_previous_hook(monkeypatch) -> None:
+    ignored = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda report: ignored.append(report.exc_type))
+    Door().close()
+    collect_with_a_destructor(lambda: 1 / 0)
+    assert ignored == [ZeroDivisionError]
