@@ -56,8 +56,9 @@ mutants: install  ## run mutation testing for all labs, or for one: make mutants
 counterexamples: install  ## store a counterexample for each rule that has none: make counterexamples LAB=lab09
 	$(BIN)/python -m autograder.mutants --counterexamples $(LAB)
 
-versions: install  ## record the trials and points of each lab whose version is not released yet
+versions: install  ## record the labs' trials, points and a sample of scores, unless a release has fixed them
 	$(BIN)/python tests/support/lab_digests.py
+	$(BIN)/python tests/support/score_promise.py
 
 lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources
 	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-style

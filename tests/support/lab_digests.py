@@ -96,7 +96,7 @@ def record_versions(
         record.setdefault(lab, {})[str(version)] = digests[lab]
         if record[lab] != before.get(lab):
             print(f"Recorded version {version} of {lab}.")
-    _write_json(path, record)
+    write_json(path, record)
 
 
 def is_release(version: str) -> bool:
@@ -104,7 +104,7 @@ def is_release(version: str) -> bool:
     return ".dev" not in version
 
 
-def _write_json(path: Path, content: object) -> None:
+def write_json(path: Path, content: object) -> None:
     path.write_text(json.dumps(content, indent=2) + "\n", encoding="utf-8")
 
 
@@ -188,4 +188,4 @@ def _grading_sizes(lab: str) -> list[int]:
 if __name__ == "__main__":
     record_versions(RECORD, VERSIONS, current_digests(), json.loads(RELEASED.read_text(encoding="utf-8")))
     if is_release(__version__):
-        _write_json(RELEASED, VERSIONS)
+        write_json(RELEASED, VERSIONS)

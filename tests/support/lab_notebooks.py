@@ -13,7 +13,7 @@ SOURCES = {source.short: source for source in sources(ROOT) if source.is_lab}
 LABS = list(SOURCES)
 WITH_TASKS = [lab for lab in LABS if lab != "lab00"]  # lab00 has no graded code.
 # The checks of these labs run with grading's seeds and size, and those of the others as they do for a student.
-# `make soak` runs every lab in both ways.
+# `make soak-all` runs every lab in both ways.
 WITH_HIDDEN_TESTS = ("lab01", "lab09")
 
 

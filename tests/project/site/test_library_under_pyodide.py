@@ -1,4 +1,4 @@
-"""The library under the site's version of Pyodide, in Node. `make soak` checks the first task of every node lab."""
+"""The library under the site's version of Pyodide, in Node. A soak test checks the first task of every node lab."""
 
 import ast
 import json
