@@ -43,7 +43,7 @@ Count = Callable[[int, int], int]
 
 def thorough(examples: int) -> Any:
     checks = list(HealthCheck)
-    return settings(max_examples=examples, deadline=None, derandomize=True, database=None, suppress_health_check=checks)
+    return settings(max_examples=examples, deadline=None, database=None, suppress_health_check=checks)
 
 
 @pytest.mark.slow

@@ -284,7 +284,7 @@ def test_exporting_and_importing_a_history_preserves_its_verdict(
     file = tmp_path / "history.edn"
 
     @settings(
-        max_examples=count(60, 2_000), deadline=None, derandomize=True, database=None,
+        max_examples=count(60, 2_000), deadline=None, database=None,
         suppress_health_check=list(HealthCheck),
     )  # fmt: skip
     @given(histories(name))

@@ -37,7 +37,7 @@ def verdict_of(*operations: Operation, model: Model | None = None) -> Verdict:
 
 def thorough(examples: int) -> Any:
     checks = list(HealthCheck)
-    return settings(max_examples=examples, deadline=None, derandomize=True, database=None, suppress_health_check=checks)
+    return settings(max_examples=examples, deadline=None, database=None, suppress_health_check=checks)
 
 
 @pytest.mark.slow

@@ -110,7 +110,7 @@ def some_bars(draw: Any) -> list[Bar]:
     return bars
 
 
-@settings(max_examples=60, deadline=None, derandomize=True, database=None, suppress_health_check=list(HealthCheck))
+@settings(max_examples=60, deadline=None, database=None, suppress_health_check=list(HealthCheck))
 @given(some_bars())
 def test_text_never_overlaps_in_a_random_timeline(bars: list[Bar]) -> None:
     svg = timeline(bars, title="Some operations").svg

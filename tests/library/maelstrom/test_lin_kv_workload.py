@@ -111,7 +111,7 @@ def is_linearizable(history):
 def test_the_check_agrees_with_a_brute_force_oracle(count):
     verdicts = Counter()
 
-    @settings(max_examples=count(150, 5000), deadline=None, derandomize=True)
+    @settings(max_examples=count(150, 5000), deadline=None)
     @given(st.lists(operations(), min_size=2, max_size=5))
     def compare(history):
         actual = verdict(findings("lin-kv", history))

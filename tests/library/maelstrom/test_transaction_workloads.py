@@ -108,7 +108,7 @@ def test_a_history_without_both_a_read_and_a_write_is_inconclusive(history):
 def test_every_model_agrees_with_a_brute_force_oracle(count):
     verdicts = Counter()
 
-    @settings(max_examples=count(150, 5000), deadline=None, derandomize=True)
+    @settings(max_examples=count(150, 5000), deadline=None)
     @given(st.integers(), st.sampled_from(sorted(CONSISTENCY_MODELS)))
     def compare(seed, model):
         original, state, _ = scrambled_reads(Random(seed))

@@ -28,7 +28,7 @@ def types_in(value):
 
 
 @pytest.mark.slow
-@settings(max_examples=200, derandomize=True)
+@settings(max_examples=200)
 @given(VALUES, st.sampled_from([Any, Any | None, str | dict | object]))
 def test_a_value_arrives_equal_and_with_the_same_types(value, annotation):
     codec = codec_of(annotation)

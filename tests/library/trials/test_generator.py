@@ -258,7 +258,7 @@ EVERY_FAULT = (
 
 
 @pytest.mark.slow
-@settings(max_examples=8, derandomize=True, deadline=None)
+@settings(max_examples=8, deadline=None)
 @given(st.integers())
 def test_a_generated_trial_ends_without_faults_and_its_line_replays_the_same_run(seed):
     system = replicas(*EVERY_FAULT, crashable=["n1", "n2"], settle=UNIT, settings={"PAIR": (1, 2.5), "TEXT": ""})
