@@ -4,9 +4,8 @@ import json
 
 import pytest
 import score_promise
-from score_promise import ADVICE, PROMISE, broken_promises, checks_of, differences, may_record, score_of
+from score_promise import ADVICE, PROMISE, broken_promises, current_scores, differences, fallen_scores, may_record
 
-from autograder.grading.assignments.questions import seed_for
 from ds101 import __version__
 
 RECORD = json.loads(PROMISE.read_text(encoding="utf-8"))
@@ -15,8 +14,9 @@ HINT = FRESH_RECORD if may_record(RECORD["release"], __version__) else ADVICE
 
 
 def test_the_record_comes_from_the_first_release_of_this_series():
-    assert RECORD["release"] in {score_promise.first_release_of(__version__), __version__}, FRESH_RECORD
-    assert RECORD["release"].split(".")[2] == "0"
+    first_release = score_promise.first_release_of(__version__)
+    expected = __version__ if __version__.startswith(first_release) else first_release
+    assert RECORD["release"] == expected, FRESH_RECORD
 
 
 @pytest.mark.slow
@@ -24,18 +24,12 @@ def test_no_trial_rule_or_property_has_been_added_and_the_points_are_the_same():
     assert list(broken_promises(RECORD)) == [], HINT
 
 
-def test_a_course_keeps_its_seeds_for_grading():
-    assert seed_for("lab05-logical-clocks", "check", b"secret") == 614909739, ADVICE
-
-
 @pytest.mark.extended
 @pytest.mark.parametrize("lab", RECORD["labs"])
 def test_no_recorded_score_has_fallen(lab):
-    scores = RECORD["labs"][lab]["scores"]
-    assert scores
-    for score in scores:
-        points = score_of(lab, score["task"], score["solution"], score["change"])
-        assert points >= score["points"], f"{lab}: {score} now earns {points} points. {HINT}"
+    promised = RECORD["labs"][lab]
+    assert promised["scores"]
+    assert list(fallen_scores(promised, current_scores(lab, promised))) == [], HINT
 
 
 @pytest.mark.parametrize(
@@ -43,6 +37,7 @@ def test_no_recorded_score_has_fallen(lab):
     [
         ({"trials": "other"}, ["The trials have changed."]),
         ({"scripts": "other"}, ["The trials have changed."]),
+        ({"seeds": {"renamed": 2}}, ["The trials have changed."]),
         ({"points": {"safety": 2}}, ["The properties or their points have changed."]),
         ({"points": {"safety": 1, "liveness": 0}}, ["The properties or their points have changed."]),
         ({"rules": 6}, ["A rule has been added."]),
@@ -50,7 +45,7 @@ def test_no_recorded_score_has_fallen(lab):
     ],
 )
 def test_a_patch_release_may_only_remove_a_rule(change, messages):
-    promised = {"trials": "digest", "scripts": "digest", "rules": 5, "points": {"safety": 1}}
+    promised = {"trials": "digest", "scripts": "digest", "seeds": {"check": 1}, "rules": 5, "points": {"safety": 1}}
     assert list(differences(promised, promised | change)) == messages
 
 
@@ -70,14 +65,38 @@ def test_the_record_is_final_from_the_first_release_of_a_series(recorded, versio
     assert may_record(recorded, version) == is_allowed
 
 
-def test_make_versions_keeps_a_final_record_and_names_the_broken_promise(tmp_path, monkeypatch):
-    path = tmp_path / "record.json"
-    checks = checks_of("lab05")
-    text = json.dumps({"release": "1.0.0", "labs": {"lab05": checks | {"rules": checks["rules"] - 1}}})
-    path.write_text(text)
+@pytest.fixture
+def patch_release(tmp_path, monkeypatch):
+    """Provide a function that runs `make versions` for 1.0.1, with an edited record of one task of lab05."""
+    path, recorded = tmp_path / "record.json", RECORD["labs"]["lab05"]
+    name, score = next(iter(recorded["scores"].items()))
     monkeypatch.setattr(score_promise, "PROMISE", path)
-    monkeypatch.setattr(score_promise, "VERSIONS", {lab: score_promise.VERSIONS[lab] for lab in ("lab05", "lab06")})
+    monkeypatch.setattr(score_promise, "VERSIONS", {"lab05": score_promise.VERSIONS["lab05"]})
     monkeypatch.setattr(score_promise, "__version__", "1.0.1")
-    with pytest.raises(SystemExit, match=r"lab05: A rule has been added\.\nlab06 has been added or removed\."):
+
+    def record_with(rules, points):
+        scores = {name: score | {"points": score["points"] + points}}
+        return {
+            "release": "1.0.0",
+            "labs": {"lab05": recorded | {"rules": recorded["rules"] + rules, "scores": scores}},
+        }
+
+    def is_up_to_date_after_running(rules=0, points=0):
+        path.write_text(json.dumps(record_with(rules, points)))
         score_promise.main()
-    assert path.read_text() == text
+        return json.loads(path.read_text()) == record_with(0, 0)
+
+    return is_up_to_date_after_running
+
+
+@pytest.mark.slow
+def test_a_patch_release_cannot_record_stricter_checks(patch_release):
+    with pytest.raises(SystemExit, match="lab05: A rule has been added"):
+        patch_release(rules=-1)
+    with pytest.raises(SystemExit, match=r"lab05: The score of .* has fallen"):
+        patch_release(points=1)
+
+
+@pytest.mark.slow
+def test_a_patch_release_records_what_it_has_relaxed(patch_release):
+    assert patch_release(rules=1, points=-1)

@@ -1,12 +1,15 @@
 """The record that keeps honest scores from falling within a series of releases, such as 1.0.x.
 
-`make versions` runs this file. It writes the record until the first release of a series, and refuses to change it
-afterward. `docs/compatibility.md` states the promise, and `tests/project/test_score_promise.py` enforces it.
+`make versions` runs this file. It writes the record until the first release of a series. Afterward, it only adds what
+a patch release has relaxed, so that a later one cannot take that back.
+
+`docs/compatibility.md` states the promise, and `tests/project/test_score_promise.py` enforces it.
 """
 
 from __future__ import annotations
 
 import json
+import lzma
 import sys
 from collections.abc import Iterator
 from hashlib import sha256
@@ -14,10 +17,12 @@ from itertools import islice
 from random import Random
 from typing import Any
 
+import nbformat
 from lab_digests import RECORD, ROOT, plain, write_json
 from packaging.version import Version
 
-from autograder.mutants import correct_solutions, mutant_named, mutants_of, parts_of
+from autograder.grading.assignments.questions import questions_of
+from autograder.mutants import designs, mutants_of, parts_of
 from autograder.mutants.agreement import is_simulated, results_of
 from autograder.mutants.operators import changed_source
 from autograder.mutants.rules import rules_of
@@ -31,6 +36,9 @@ from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.verdict import Verdict
 
 PROMISE = ROOT / "tests/project/score_promise.json"
+# The solutions are stored too. Otherwise, a stricter check would go unnoticed if they were adapted to it.
+SOURCES = ROOT / "tests/project/score_promise_sources.json.xz"
+OPPONENT = "alternative 1"  # The design that the adversaries attack.
 CANDIDATES = 3  # The number of listed mutants per task among which to look for one that earns some of its points.
 # Generated mutants that get full points, each with its task and design. Stricter checks would catch these first.
 SURVIVORS = {
@@ -55,23 +63,38 @@ SURVIVORS = {
 ADVICE = "A patch release must not do that. Undo the change, or keep it for the next minor release."
 
 Checks = dict[str, Any]  # what the record holds about one lab
+Sources = dict[str, str]  # the source of each of a lab's solutions, by name
 
 
-def checks_of(lab: str) -> Checks:
+def stored_sources() -> dict[str, Sources]:
+    """Return the solutions of each lab as they were when the record was written."""
+    sources: dict[str, Sources] = json.loads(lzma.decompress(SOURCES.read_bytes()))
+    return sources
+
+
+def checks_of(lab: str, sources: Sources) -> Checks:
     """Describe the trials, rules and points of a lab, which are the same throughout a series."""
     digests = json.loads(RECORD.read_text(encoding="utf-8"))  # `test_lab_versions.py` keeps this file current.
     return {
-        "trials": digests[lab][str(VERSIONS[lab])],
-        "scripts": _digest_of_scripts(lab),
+        "trials": digests[lab].get(str(VERSIONS[lab])),
+        "scripts": _digest_of_scripts(lab, sources[OPPONENT]),
+        "seeds": _seeds_for_grading(lab),
         "rules": len(rules_of(lab).names),  # The name of a rule contains its message, which may be reworded.
         "points": {prop.title: prop.points for prop in find_lab(lab).properties},
     }
 
 
-def _digest_of_scripts(lab: str) -> str:
+def _seeds_for_grading(lab: str) -> dict[str, int]:
+    """Return the seed of each graded cell for a fixed secret. It depends on the names of the lab and the cell."""
+    (path,) = ROOT.glob(f"solutions/{lab}-*/{lab}-*.ipynb")
+    cells = nbformat.read(path, as_version=4).cells
+    return {question.grade_id: question.seed for question in questions_of(cells, path.stem, b"secret")}
+
+
+def _digest_of_scripts(lab: str, opponent: str) -> str:
     """Return a digest of the steps that adversaries choose during a run, which a digest of the trials cannot see."""
     specification = find_lab(lab)
-    parts = specification.parts_among(parts_of(lab, correct_solutions(lab)["alternative 1"], "alternative 1"))
+    parts = specification.parts_among(parts_of(lab, opponent, OPPONENT))
     stages = {stage.name: stage for prop in specification.properties for stage in prop.data.get("stages", ())}
     scripts = []
     for stage in (stage for stage in stages.values() if stage.kind == "simulation"):
@@ -85,7 +108,7 @@ def _digest_of_scripts(lab: str) -> str:
 
 def differences(promised: Checks, current: Checks) -> Iterator[str]:
     """Describe each change to a lab's checks that could lower a score."""
-    if (promised["trials"], promised["scripts"]) != (current["trials"], current["scripts"]):
+    if any(promised[key] != current[key] for key in ("trials", "scripts", "seeds")):
         yield "The trials have changed."
     if promised["points"] != current["points"]:
         yield "The properties or their points have changed."
@@ -93,31 +116,48 @@ def differences(promised: Checks, current: Checks) -> Iterator[str]:
         yield "A rule has been added."
 
 
-def score_of(lab: str, task: str, solution: str, change: str = "") -> float:
-    """Return the points that a listed mutant or a changed design earns in one task, in runs that a seed repeats."""
+def score_of(lab: str, task: str, source: str) -> float:
+    """Return the points that a solution earns in one task, in the runs that a seed can repeat."""
     specification = find_lab(lab)
     asked = [prop for prop in specification.properties if specification.last_part_of(prop) == task]
     effort = Effort(worlds=IN_MEMORY) if is_simulated(lab) else Effort()
-    source = changed_source(lab, solution, change) if change else mutant_named(lab, solution).source()
-    results = results_of(lab, parts_of(lab, source, solution), asked, effort)
+    results = results_of(lab, parts_of(lab, source, "solution"), asked, effort)
     return sum(prop.points for prop, result in results if result.verdict is Verdict.HOLDS)
 
 
-def sample_of_scores(lab: str) -> list[dict[str, Any]]:
-    """Score one listed mutant per task and the lab's survivor. A score of zero is left out, because it cannot fall."""
-    specification, sample = find_lab(lab), []
+def new_record(lab: str) -> tuple[Checks, Sources]:
+    """Describe a lab's checks, and score one listed mutant per task and the lab's survivor."""
+    specification = find_lab(lab)
+    scores, sources = {}, {OPPONENT: designs(lab)[OPPONENT]}
     for task in specification.parts:
         titles = {prop.title for prop in specification.properties if specification.last_part_of(prop) == task}
         mutants = [mutant for mutant in mutants_of(lab) if mutant.breaks and mutant.breaks < titles]
         for mutant in seeded_sample(mutants, CANDIDATES, seed=f"{lab} {task}"):
-            if points := score_of(lab, task, mutant.name):
-                sample.append({"task": task, "solution": mutant.name, "change": "", "points": points})
+            if points := score_of(lab, task, mutant.source()):  # A score of zero cannot fall.
+                scores[mutant.name] = {"task": task, "points": points}
+                sources[mutant.name] = mutant.source()
                 break
     if lab in SURVIVORS:
         task, design, change = SURVIVORS[lab]
-        points = score_of(lab, task, design, change)
-        sample.append({"task": task, "solution": design, "change": change, "points": points})
-    return sample
+        sources[change] = changed_source(lab, design, change)
+        scores[change] = {"task": task, "points": score_of(lab, task, sources[change])}
+    return checks_of(lab, sources) | {"scores": scores}, sources
+
+
+def current_scores(lab: str, promised: Checks) -> dict[str, Any]:
+    """Score the stored solutions of a lab again."""
+    sources = stored_sources()[lab]
+    return {
+        name: score | {"points": score_of(lab, score["task"], sources[name])}
+        for name, score in promised["scores"].items()
+    }
+
+
+def fallen_scores(promised: Checks, scores: dict[str, Any]) -> Iterator[str]:
+    """Describe each score that is lower than the record."""
+    for name, score in promised["scores"].items():
+        if scores[name]["points"] < score["points"]:
+            yield f"The score of {name!r} has fallen from {score['points']} to {scores[name]['points']}."
 
 
 def first_release_of(version: str) -> str:
@@ -133,25 +173,43 @@ def may_record(recorded: str, version: str) -> bool:
 
 def broken_promises(record: dict[str, Any]) -> Iterator[str]:
     """Describe each lab whose trials, rules or points contradict the record."""
+    sources = stored_sources()
     for lab in sorted(VERSIONS.keys() | record["labs"].keys()):
         if lab not in VERSIONS or lab not in record["labs"]:
             yield f"{lab} has been added or removed."
         else:
-            yield from (f"{lab}: {change}" for change in differences(record["labs"][lab], checks_of(lab)))
+            yield from (f"{lab}: {change}" for change in differences(record["labs"][lab], checks_of(lab, sources[lab])))
+
+
+def write_new_record() -> None:
+    """Replace the record and its solutions."""
+    with worker_pool() as pool:
+        results = dict(zip(VERSIONS, pool.map(new_record, VERSIONS), strict=True))
+    sources = {lab: sources for lab, (_, sources) in results.items()}
+    SOURCES.write_bytes(lzma.compress(json.dumps(sources).encode()))
+    write_json(PROMISE, {"release": __version__, "labs": {lab: checks for lab, (checks, _) in results.items()}})
+
+
+def update_final_record(record: dict[str, Any]) -> None:
+    """Record higher scores and fewer rules, or exit with an error if the checks have become stricter."""
+    if problems := list(broken_promises(record)):
+        sys.exit("\n".join([*problems, ADVICE]))
+    for lab, promised in record["labs"].items():
+        scores = current_scores(lab, promised)
+        if problems := [f"{lab}: {problem}" for problem in fallen_scores(promised, scores)]:
+            sys.exit("\n".join([*problems, ADVICE]))
+        promised |= {"scores": scores, "rules": len(rules_of(lab).names)}
+    write_json(PROMISE, record)
 
 
 def main() -> None:
-    """Write the record, or exit with an error if the record is final and the checks contradict it."""
+    """Bring the record up to date."""
     record = json.loads(PROMISE.read_text(encoding="utf-8"))
-    if not may_record(record["release"], __version__):
-        if problems := list(broken_promises(record)):
-            sys.exit("\n".join([*problems, ADVICE]))
-        return
-    with worker_pool() as pool:
-        samples = dict(zip(VERSIONS, pool.map(sample_of_scores, VERSIONS), strict=True))
-    labs = {lab: checks_of(lab) | {"scores": samples[lab]} for lab in VERSIONS}
-    write_json(PROMISE, {"release": __version__, "labs": labs})
-    print(f"Recorded the checks and a sample of scores for {__version__}.")
+    if may_record(record["release"], __version__):
+        write_new_record()
+    else:
+        update_final_record(record)
+    print("Recorded the checks and a sample of scores.")
 
 
 if __name__ == "__main__":
