@@ -1,8 +1,9 @@
 """Agreement between the notebook and the grader: a student must be able to find every bug that grading finds.
 
 A solution that loses points in grading must also lose points in the notebook, in the same task or an earlier one. The
-property may differ, because a student who fixes the reported bug also fixes its other consequences. Real processes are
-left out, because no seed repeats their runs.
+property may differ, because a student who fixes the reported bug also fixes its other consequences. Only a broken
+property counts, because grading holds an inconclusive one for review. Real processes are left out, because no seed
+repeats their runs.
 """
 
 from __future__ import annotations

@@ -19,7 +19,8 @@ of `__enter__` or `__exit__`, and the resource would then stay open for as long 
 resource registers these functions in `cleanup_methods`, and an interrupt inside one of them calls `close` first.
 
 Python ignores an exception in a finalizer, and a closed cluster leaves objects with finalizers that the garbage
-collector may run at any later time. An interrupt that arrives in one is therefore delivered again once it has returned.
+collector may run at any later time. An interrupt that arrives in one is therefore delivered again once the finalizer
+has returned.
 """
 
 from __future__ import annotations
@@ -133,9 +134,10 @@ def _is_in_finalizer(frame: FrameType | None) -> bool:
 
 
 class _UnraisableHook:
-    """Python's hook for an exception that it has to ignore, except that it delivers an interrupt again.
+    """A `sys.unraisablehook` that delivers a swallowed interrupt again, and passes on other exceptions.
 
     A `__del__` method or a weak reference's callback cannot be recognized on the stack, unlike a `weakref.finalize`.
+    The hook stays installed, because the garbage of a closed cluster can be collected at any time.
     """
 
     def __init__(self, replaced: Callable[[sys.UnraisableHookArgs], object]) -> None:
