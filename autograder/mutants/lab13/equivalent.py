@@ -28,8 +28,6 @@ EQUIVALENT = {  # By solution.
         "Follower.keep_vote: `self.storage['vote'] = (term, voted_for)` one step later": SAME_HANDLER,
         "Follower.keep_log: `self.storage['log'] = entries` one step later": SAME_HANDLER,
         "Leader.stand_for_election: `2` for `1`": TERMS_INCREASE,
-        "Leader.count: `vote.term == self.term and vote.granted` for `self.role == 'candidate' and vote.term == "
-        "self.term and vote.granted`": LEADS_AGAIN,
         "Leader.hear: `2` for `1` (2)": EXTRA_STEP,
         "Leader.hear: `reply.index - 1` for `reply.index + 1`": EXTRA_STEP,
         "Leader.hear: `2` for `1` (3)": EXTRA_STEP,
