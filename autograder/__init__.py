@@ -14,6 +14,7 @@ uses library code that solves a task. Record saves the scores in the gradebook.
 - exam/             `ds101 exam`, which generates and solves exam questions
 - gradescope/       `ds101 gradescope`, and the grader that runs in Gradescope's container
 - shared_folders.py the folders that students receive, to which neither of those two commands may write
+- bundle_folders.py recognizes a student bundle, whatever its name
 - jobs.py           the values that the grading phases exchange: jobs, results and grades
 - grading/          the prepare and record phases, and all reports; no student code runs here
 - execute.py        the execute phase, a pure function of a job; judge_process.py runs it in a subprocess

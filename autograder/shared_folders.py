@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
+from autograder.bundle_folders import is_in_bundle
 from autograder.installation import LIBRARY
 from ds101.labs import own_labs
 
 RELEASED_FOLDERS = ("course", "ds101", "labs")
 # Files in these folders reach students too. The last five are nbgrader's, with its default names and ours.
 SHARED_FOLDERS = (own_labs.SPECIFICATIONS, "dist", "exchange", "feedback", "release", "solutions", "source")
-MARKER = ".ds101-bundle"  # A bundle without the library has nothing else by which to recognize it.
-NEVER_IN_A_BUNDLE = ("solutions", "autograder", "my_course.py", own_labs.COURSE_RECORD, ".git")
 
 
 def is_shared(folder: Path) -> bool:
@@ -23,19 +21,6 @@ def is_shared(folder: Path) -> bool:
     if is_in_bundle(folder):
         return True
     return any(folder.is_relative_to(shared.resolve()) for shared in _shared_folders(folder))
-
-
-def is_in_bundle(folder: Path) -> bool:
-    """Return whether a folder is a student bundle or is inside one, whatever the bundle's name and place."""
-    return any(is_bundle(path) for path in (folder, *folder.parents) if os.access(path, os.R_OK | os.X_OK))
-
-
-def is_bundle(folder: Path) -> bool:
-    """Return whether `ds101 release` wrote a folder."""
-    # The library alone proves nothing, because a clone and site-packages have it too.
-    has_course = all((folder / name).is_file() for name in ("ds101/__init__.py", "nbgrader_config.py"))
-    has_assignments = (folder / MARKER).is_file() and not (folder / "nbgrader_config.py").exists()
-    return (has_course or has_assignments) and not any((folder / name).exists() for name in NEVER_IN_A_BUNDLE)
 
 
 def _shared_folders(folder: Path) -> Iterator[Path]:

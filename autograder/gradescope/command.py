@@ -68,7 +68,8 @@ def gradescope(
 
 def _reaches_students(folder: Path, dist: Path) -> bool:
     """Return whether students can receive a folder. Archives belong in dist/, so only the bundles count there."""
-    from autograder.shared_folders import is_in_bundle, is_shared
+    from autograder.bundle_folders import is_in_bundle
+    from autograder.shared_folders import is_shared
 
     if folder.is_relative_to(dist):
         has_default_name = str(folder.relative_to(dist)).startswith(("ds101-", "assignments"))

@@ -9,9 +9,9 @@ from collections.abc import Iterable
 from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 
+from autograder.bundle_folders import is_bundle
 from autograder.grading.course import Course, CourseError
 from autograder.installation import GRADER, IS_INSTALLED, LIBRARY
-from autograder.shared_folders import is_bundle
 
 MARKER_TEXT = b"`ds101 release` wrote this folder, and replaces it when it runs again.\n"
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
+from autograder.bundle_folders import MARKER
 from autograder.grading.assignments.bundle_contents import (
     DEBUGGING_GUIDE,
     FOLDERS,
@@ -34,7 +35,6 @@ from autograder.grading.assignments.point_overrides import with_points
 from autograder.grading.assignments.release_checks import Layout, assignment_problems, release_problems
 from autograder.grading.assignments.selection import Selection, has_library, read_selection
 from autograder.grading.course import Course, CourseError, open_course
-from autograder.shared_folders import MARKER
 from ds101 import __version__
 from ds101.labs import own_labs
 from ds101.student_copy.upgrade import CHAPTER, without_outputs
