@@ -120,7 +120,6 @@ EQUIVALENT = {  # By solution.
         "Follower.reject: `AppendReply(self.term, type(False)(), self.journal.last_index)` for "
         "`AppendReply(self.term, False, self.journal.last_index)`": NO_EFFECT,
         "Follower.answer_candidate: without `self.skips_tick = True`": EXTRA_ELECTION,
-        "Follower.answer_candidate: `False` for `True`": EXTRA_ELECTION,
         "Follower.answer_candidate: `self.choice == candidate` for "
         "`is_eligible and self.choice == candidate`": "The node only repeats its vote.",
         "Follower.answer_leader: `previous <= self.journal.start` for "
