@@ -43,12 +43,12 @@ def with_navigation(root: Path, files: Mapping[str, bytes], selection: Selection
     if not selection.is_partial:
         return changed
     if "README.md" in files:
-        changed["README.md"] = _with_contents(readmes["README.md"].decode(), files).encode()
+        changed["README.md"] = _encode(_with_contents(_decode(readmes["README.md"]), files))
     if MAP_FILE in files:
         changed[MAP_FILE] = _map_text(units).encode()
     for name in files:
         if name in (*readmes, "debugging.md"):
-            changed[name] = _without_dangling_links(changed[name].decode(), name, selection).encode()
+            changed[name] = _encode(_without_dangling_links(_decode(changed[name]), name, selection))
         elif NOTEBOOK.fullmatch(name):
             changed[name] = _notebook(name, files[name], _next_cells(name, all_units, units), selection)
     return changed
@@ -59,11 +59,20 @@ def _readmes(files: Mapping[str, bytes], units: Mapping[str, Unit]) -> dict[str,
     # The build system is slow to import, and most users of this package never need it.
     from ds101.notebooks.navigation import COURSE_README, EMPTY_TABLE, README_TABLE, TABLE_PAGES, with_course_table
 
-    pages = {name: files[name].decode(errors="replace").replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
+    pages = {name: _decode(files[name]).replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
     # An instructor's own course/README.md replaces ours, but students still need the table.
     if COURSE_README in pages and not README_TABLE.search(pages[COURSE_README]):
         pages[COURSE_README] += f"\n\n{EMPTY_TABLE}"
-    return {name: with_course_table(text, units, name).encode() for name, text in pages.items()}
+    return {name: _encode(with_course_table(text, units, name)) for name, text in pages.items()}
+
+
+def _decode(page: bytes) -> str:
+    """Decode a page so that `_encode` restores its bytes, even if an instructor did not save it as UTF-8."""
+    return page.decode(errors="surrogateescape")
+
+
+def _encode(page: str) -> bytes:
+    return page.encode(errors="surrogateescape")
 
 
 def _released_units(units: Mapping[str, Unit], selection: Selection) -> dict[str, Unit]:
