@@ -56,7 +56,7 @@ mutants: install  ## run mutation testing for all labs, or for one: make mutants
 counterexamples: install  ## store a counterexample for each rule that has none: make counterexamples LAB=lab09
 	$(BIN)/python -m autograder.mutants --counterexamples $(LAB)
 
-versions: install  ## record the labs' trials, points and a sample of scores, unless a release has fixed them
+versions: install  ## update the records of the labs' trials, points and sample scores
 	$(BIN)/python tests/support/lab_digests.py
 	$(BIN)/python tests/support/score_promise.py
 
@@ -117,6 +117,8 @@ tools: browser sandbox proxy pythons  ## install the programs that test-all need
 
 browser: install  ## install Chromium for the browser tests
 	@sh .ci/programs chromium,chromium-browser,google-chrome:chromium
+	@# The tests are faster with the headless shell, but not every system has a package for it.
+	@sh .ci/programs chromium-headless-shell:chromium-headless-shell >/dev/null 2>&1 || true
 
 sandbox: install  ## install bubblewrap for grading and its tests
 	@[ "$$(uname)" != Linux ] || sh .ci/programs bwrap:bubblewrap

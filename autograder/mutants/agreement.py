@@ -14,12 +14,10 @@ from functools import partial
 from typing import Any
 
 from autograder.mutants import Mutant
-from autograder.mutants.runner import properties_using, worker_pool
+from autograder.mutants.runner import properties_using, results_of, worker_pool
 from autograder.mutants.score import IN_MEMORY
-from ds101.checks.result import CheckResult
 from ds101.labs.specification import Effort, Property, find_lab
 from ds101.labs.stages import judge_in_stages
-from ds101.processes.progress import redirect_progress
 from ds101.verdict import Verdict
 
 SEEDS, FIRST_SEED = 20, 1001
@@ -66,20 +64,3 @@ def _affected(mutant: Mutant, parts: tuple[Any, ...]) -> list[Property]:
     names = {part.__name__ for part in parts}
     checkable = [prop for prop in find_lab(mutant.lab).properties if names >= set(prop.needs)]
     return [prop for prop in checkable if prop.title in titles or "" in changed]
-
-
-def results_of(
-    lab: str, parts: tuple[Any, ...], asked: list[Property], effort: Effort
-) -> list[tuple[Property, CheckResult]]:
-    """Return the result of each property, without shrinking any counterexample."""
-    evaluator = find_lab(lab).judging(find_lab(lab).parts_among(parts), asked, effort)
-    with redirect_progress(lambda _: None):
-        return [(prop, _return_value(evaluator.judge(prop))) for prop in asked]
-
-
-def _return_value(steps: Iterator[str]) -> Any:
-    try:
-        while True:
-            next(steps)
-    except StopIteration as stop:
-        return stop.value

@@ -1,7 +1,7 @@
 """The record that keeps honest scores from falling within a series of releases, such as 1.0.x.
 
-`make versions` runs this file. It writes the record until the first release of a series. Afterward, it only adds what
-a patch release has relaxed, so that a later one cannot take that back.
+`make versions` runs this file. It rewrites the record until the first release of a series. Afterward, it records only
+higher scores and fewer rules, so that no patch release can be stricter than the one before it.
 
 `docs/compatibility.md` states the promise, and `tests/project/test_score_promise.py` enforces it.
 """
@@ -23,15 +23,16 @@ from packaging.version import Version
 
 from autograder.grading.assignments.questions import questions_of
 from autograder.mutants import designs, mutants_of, parts_of
-from autograder.mutants.agreement import is_simulated, results_of
+from autograder.mutants.agreement import is_simulated
 from autograder.mutants.operators import changed_source
 from autograder.mutants.rules import rules_of
-from autograder.mutants.runner import worker_pool
+from autograder.mutants.runner import results_of, worker_pool
 from autograder.mutants.score import IN_MEMORY, seeded_sample
 from ds101 import __version__
 from ds101.labs.any_design import accepting_any_design
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.specification import Effort, find_lab
+from ds101.labs.stages.base import stages_of
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.verdict import Verdict
 
@@ -95,7 +96,7 @@ def _digest_of_scripts(lab: str, opponent: str) -> str:
     """Return a digest of the steps that adversaries choose during a run, which a digest of the trials cannot see."""
     specification = find_lab(lab)
     parts = specification.parts_among(parts_of(lab, opponent, OPPONENT))
-    stages = {stage.name: stage for prop in specification.properties for stage in prop.data.get("stages", ())}
+    stages = {stage.name: stage for prop in specification.properties for stage in stages_of(prop)}
     scripts = []
     for stage in (stage for stage in stages.values() if stage.kind == "simulation"):
         for trial in islice(stage.trials(Random(1), 1), 2):
@@ -118,8 +119,7 @@ def differences(promised: Checks, current: Checks) -> Iterator[str]:
 
 def score_of(lab: str, task: str, source: str) -> float:
     """Return the points that a solution earns in one task, in the runs that a seed can repeat."""
-    specification = find_lab(lab)
-    asked = [prop for prop in specification.properties if specification.last_part_of(prop) == task]
+    asked = find_lab(lab).properties_of_task(task)
     effort = Effort(worlds=IN_MEMORY) if is_simulated(lab) else Effort()
     results = results_of(lab, parts_of(lab, source, "solution"), asked, effort)
     return sum(prop.points for prop, result in results if result.verdict is Verdict.HOLDS)
@@ -130,7 +130,7 @@ def new_record(lab: str) -> tuple[Checks, Sources]:
     specification = find_lab(lab)
     scores, sources = {}, {OPPONENT: designs(lab)[OPPONENT]}
     for task in specification.parts:
-        titles = {prop.title for prop in specification.properties if specification.last_part_of(prop) == task}
+        titles = {prop.title for prop in specification.properties_of_task(task)}
         mutants = [mutant for mutant in mutants_of(lab) if mutant.breaks and mutant.breaks < titles]
         for mutant in seeded_sample(mutants, CANDIDATES, seed=f"{lab} {task}"):
             if points := score_of(lab, task, mutant.source()):  # A score of zero cannot fall.

@@ -49,7 +49,7 @@ def other_runs(replay: Replay, parts: Parts) -> list[Iterator[ComparisonRun]]:
 
 def _task_properties(lab: Lab, failed: Property, parts: Parts) -> list[Property]:
     task = lab.last_part_of(failed)
-    return [prop for prop in lab.properties if lab.last_part_of(prop) == task and parts.keys() >= set(prop.needs)]
+    return [prop for prop in lab.properties_of_task(task) if parts.keys() >= set(prop.needs)]
 
 
 def _runs_of(stage: TrialStage, nodes: Nodes, properties: list[Property]) -> Iterator[ComparisonRun]:
