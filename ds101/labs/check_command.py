@@ -84,7 +84,8 @@ def check_file(
         print(printable(f"Warning: {error}"), file=sys.stderr)
     if loader.skipped and not report.mistake:
         skipped = "; ".join(loader.skipped)
-        print(printable(f"Skipped, which matters only if your solution needs it: {skipped}."), file=sys.stderr)
+        note = f"This code was not run: {skipped}. You can ignore this unless your solution depends on it."
+        print(printable(note), file=sys.stderr)
     lost_a_task = bool(loader.errors) and len(report.asked) < len(wanted)
     all_hold = all(report.verdict_of(prop) is Verdict.HOLDS for prop in report.asked)  # Some may be worth no points.
     return bool(report) if report.replayed else all_hold and not lost_a_task

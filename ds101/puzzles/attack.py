@@ -222,6 +222,6 @@ def _no_progress(played: list[Move], ending: str, finishes: MemoizedPredicate) -
     has_loss = any(move.step.kind == "lose" for move in played)
     losses = "only one message is lost" if has_loss else "no message is lost"
     return (
-        f"Your fix does not make progress. Although {losses} in this run, it fails to achieve this: "
-        f"{finishes.sentence} {ending}"
+        f"Your fix does not make progress. Although {losses} in this run, "
+        f"the following requirement is never met. {finishes.sentence} {ending}"
     )
