@@ -2,10 +2,25 @@
 
 from __future__ import annotations
 
-from benchmarks import draw, explorer, grading, lab_checks, linearizability, round_trip, simulation, startup, throughput
+from importlib import import_module
+
+from benchmarks import grading
 from benchmarks.comparison import show
 
+NAMES = (
+    "startup",
+    "throughput",
+    "round_trip",
+    "draw",
+    "long_traces",
+    "simulation",
+    "explorer",
+    "linearizability",
+    "lab_checks",
+    "grading_cost",
+)
+
 if __name__ == "__main__":
-    modules = (startup, throughput, round_trip, draw, simulation, explorer, linearizability, lab_checks)
+    modules = [import_module(f"benchmarks.{name}") for name in NAMES]
     library_passed = show([comparison for module in modules for comparison in module.compare()])
     raise SystemExit(0 if grading.main() and library_passed else 1)

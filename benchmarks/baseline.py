@@ -6,6 +6,7 @@ does, on small tuples, sets and function calls, so it gets faster or slower with
 
 from __future__ import annotations
 
+import gc
 from collections import deque
 from collections.abc import Callable
 from time import process_time
@@ -33,6 +34,7 @@ def search() -> int:
 
 def cpu_milliseconds(work: Callable[[], object]) -> float:
     """Return the CPU time that one call of `work` takes."""
+    gc.collect()  # Otherwise, this call could pay for the garbage of the previous one.
     begin = process_time()
     work()
     return 1000 * (process_time() - begin)
