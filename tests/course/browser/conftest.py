@@ -11,6 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from kernel_ports import free_ports
 from paths import ROOT
 from survivors import LONG_TIMEOUT, eventually
 
@@ -39,6 +40,8 @@ def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
         "BROWSER": "true",  # The test opens its own browser.
         "IPYTHONDIR": str(tmp_path / "ipython"),
         "JUPYTER_CONFIG_DIR": str(tmp_path / "config"),
+        # Two servers that start together can both choose the default port, and one of them then exits.
+        "JUPYTER_PORT": str(next(free_ports())),
         "JUPYTER_RUNTIME_DIR": str(tmp_path / "runtime"),
     }
     log = tmp_path / "jupyterlab.log"
