@@ -37,5 +37,12 @@ def leaks(root: Path, files: dict[str, bytes]) -> Iterator[str]:
 
 def _lines(text: str) -> set[str]:
     """Return the lines of a text, without indentation or the JSON quoting that notebooks add."""
-    bare = (re.sub(r'^\s*"|\\n",?$|",?$', "", line).replace('\\"', '"') for line in text.splitlines())
-    return {" ".join(line.split()) for line in bare}
+    return {" ".join(_unquoted(line).split()) for line in text.splitlines()}
+
+
+def _unquoted(line: str) -> str:
+    # A regular expression would be several times slower, and every line of the bundle passes through here.
+    line = line.lstrip().removeprefix('"')
+    if line.endswith(('"', '",')):
+        line = line.removesuffix(",").removesuffix('"').removesuffix("\\n")
+    return line.replace('\\"', '"')
