@@ -5,11 +5,13 @@ environments to check that a seed produces the same run on every version, and to
 contains only the locked packages that the library and those tests need.
 """
 
+import os
 import re
 import shutil
 import subprocess
 import sys
 from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from importlib.metadata import PackageNotFoundError, requires
 from pathlib import Path
 
@@ -24,17 +26,29 @@ INSTALL_LOCATIONS = (".pyenv/versions/{}.*", ".local/share/uv/python/cpython-{}.
 
 
 def main() -> None:
-    for version in VERSIONS:
-        ready = ROOT / f".venv-{version}" / "ready"
-        if version == f"{sys.version_info[0]}.{sys.version_info[1]}":
-            continue  # `.venv` has this version
-        if ready.exists() and ready.stat().st_mtime > max(LOCK.stat().st_mtime, Path(__file__).stat().st_mtime):
-            continue
-        python = next(interpreters(version), None) or from_conda(version)
-        if python is None:
-            print(f"Skipping the tests with Python {version}, which is not installed.")
-        else:
-            create_environment(python, ready)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        builds = []
+        for version in filter(is_outdated, VERSIONS):
+            python = next(interpreters(version), None) or from_conda(version)
+            if python is None:
+                print(f"Skipping the tests with Python {version}, which is not installed.")
+            else:
+                builds.append(pool.submit(create_environment, python, ready_file(version)))
+        for build in builds:
+            build.result()
+
+
+def ready_file(version: str) -> Path:
+    """Return the file that marks the environment of a version as complete."""
+    return ROOT / f".venv-{version}" / "ready"
+
+
+def is_outdated(version: str) -> bool:
+    """Return whether the environment of a version has to be created."""
+    if version == f"{sys.version_info[0]}.{sys.version_info[1]}":
+        return False  # `.venv` has this version.
+    ready = ready_file(version)
+    return not ready.exists() or ready.stat().st_mtime <= max(LOCK.stat().st_mtime, Path(__file__).stat().st_mtime)
 
 
 def interpreters(version: str) -> Iterator[str]:
@@ -63,7 +77,7 @@ def create_environment(python: str, ready: Path) -> None:
     folder = ready.parent
     subprocess.run([python, "-m", "venv", "--clear", folder], check=True)
     (folder / "requirements.lock").write_text("".join(locked(needed(*NEEDED))))
-    pip = [folder / "bin" / "pip", "install", "--quiet"]
+    pip = [folder / "bin" / "pip", "install", "--quiet", "--no-compile"]  # The tests import only a few of the modules.
     subprocess.run([*pip, "--require-hashes", "--no-deps", "-r", folder / "requirements.lock"], check=True)
     ready.touch()
 
