@@ -17,7 +17,8 @@ from importlib.util import find_spec
 import pytest
 from paths import ROOT
 
-CHROMIUM_NAMES = ("chromium", "chromium-browser", "google-chrome")
+# The headless shell comes first, because it opens a page with much less CPU time than the full browser.
+CHROMIUM_NAMES = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
 CONDA = next(filter(shutil.which, ("micromamba", "mamba")), "conda")
 CONDA_PYTHON = ("--override-channels", "--channel", "conda-forge", f"python={sysconfig.get_python_version()}")
 expected_skips: set[str] = set()

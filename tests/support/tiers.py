@@ -37,6 +37,7 @@ DEFAULT_TIERS = ("quick", "standard", "extended")
 # A run of only such tests does not import the files that never mention their markers.
 RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
 SOAK_FIXTURES = frozenset({"count", "soak_seed"})
+GC_THRESHOLD = 20_000  # With the default, tests that build long traces spend much of their time in collections.
 SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample`.
 
 
@@ -111,6 +112,7 @@ def pytest_collection() -> Generator[None, object, object]:
         return (yield)
     finally:
         gc.freeze()
+        gc.set_threshold(GC_THRESHOLD)
         gc.enable()
 
 

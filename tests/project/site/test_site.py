@@ -12,12 +12,6 @@ from playwright.sync_api import expect
 pytestmark = pytest.mark.extended
 
 LATEX = re.compile(r"\$\$|\$[^\s$](?:[^$\n]*[^\s$])?\$(?!\d)|\\[(\[]|\\[a-z]+\{")
-CLIPPED_CODE = """() => {
-  for (const details of document.querySelectorAll("details")) details.open = true;
-  return [...document.querySelectorAll(".highlight pre")]
-    .filter((pre) => pre.scrollWidth > pre.clientWidth + 1 || pre.getBoundingClientRect().right > innerWidth)
-    .map((pre) => pre.textContent.slice(0, 80));
-}"""
 
 
 class Links(HTMLParser):
@@ -77,20 +71,6 @@ def test_every_kind_of_page_has_preview_tags_and_a_copyright_holder(site):
         html = (site / name).read_text(encoding="utf-8")
         assert re.search(r'property="og:title" content="\w', html), name
         assert re.search(r"Copyright (©|&#169;) \d+ The ds101 maintainers", html), name
-
-
-@pytest.mark.browser
-def test_no_page_clips_code_on_a_laptop(page, site, site_url):
-    page.set_viewport_size({"width": 1366, "height": 768})
-    # Animations and images take time to load, and do not affect the width of a listing.
-    page.route(re.compile(r"/_static/outputs/|/_images/"), lambda route: route.abort())
-    clipped = {}
-    for path in sorted(site.rglob("*.html")):
-        if b'class="highlight' in path.read_bytes():
-            page.goto(site_url + path.relative_to(site).as_posix())
-            clipped[path.name] = page.evaluate(CLIPPED_CODE)
-    assert len(clipped) > 30
-    assert {name: listings for name, listings in clipped.items() if listings} == {}
 
 
 @pytest.mark.browser

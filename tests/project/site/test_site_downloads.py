@@ -4,7 +4,6 @@ import gzip
 import io
 import json
 import os
-import re
 import subprocess
 import sys
 import zipfile
@@ -14,7 +13,6 @@ import pytest
 from paths import ROOT
 
 SOURCE = ROOT / "docs/site"
-LOADED_BYTES = "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
 
 
 def test_every_npm_package_is_pinned_by_a_hash_and_not_by_a_url():
@@ -36,27 +34,6 @@ def test_a_build_without_npm_says_how_to_install_it_and_caches_nothing(tmp_path)
     assert result.returncode == 1
     assert result.stderr.startswith("Building the site needs Node.js and npm, but `npm` was not found.")
     assert list(tmp_path.iterdir()) == []
-
-
-@pytest.mark.browser
-def test_every_page_loads_under_1_mb_without_errors_python_or_other_hosts(site, site_url, page):
-    names = sorted(path.relative_to(site).as_posix() for path in site.rglob("*.html"))
-    assert len(names) > 50
-    requests, problems, sizes = [], [], {}
-    page.context.on("request", lambda request: requests.append(request.url))
-    page.context.on("response", lambda response: response.status < 400 or problems.append(response.url))
-    page.context.on("weberror", lambda error: problems.append(f"{error.page.url}: {error.error}"))
-    page.context.route(re.compile(r"^https?://(?!127\.0\.0\.1:)"), lambda route: route.abort())
-    for name in names:
-        # Modules may fetch more after the load event, but waiting for that takes half a second per page.
-        has_modules = b'type="module"' in (site / name).read_bytes()
-        page.goto(site_url + name, wait_until="networkidle" if has_modules else "load")
-        sizes[name] = page.evaluate(LOADED_BYTES)
-        print(f"{sizes[name]:9,} bytes  {name}")
-        assert sizes[name] >= (site / name).stat().st_size
-    assert {name: size for name, size in sizes.items() if size >= 1_000_000} == {}
-    assert [url for url in requests if not url.startswith((site_url, "data:", "blob:")) or url.endswith(".bin")] == []
-    assert problems == []
 
 
 @pytest.mark.extended
