@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable
 from inspect import signature
 from math import isnan
 from numbers import Real
+from types import FunctionType
 from typing import Any
 
 from ds101.errors import Mistake
@@ -33,6 +34,11 @@ def check_function(name: str, value: object) -> None:
 
 def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
     """Return whether a function can be called with this many positional arguments."""
+    # Every generated trial checks a dozen functions, and building their signatures took a third of its time.
+    if isinstance(function, FunctionType) and not vars(function):
+        code = function.__code__
+        if code.co_argcount == count and not code.co_kwonlyargcount:
+            return True
     try:
         signature(function, follow_wrapped=False).bind(*range(count))
     except TypeError:
