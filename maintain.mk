@@ -17,7 +17,7 @@ $(PYTEST) $(1) -m realtime
 endef
 
 .PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons
-.PHONY: grade mutants counterexamples versions notebooks coverage pictures cli site serve package bench lock
+.PHONY: compile-tests grade mutants counterexamples versions notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
 ifneq ($(filter install,$(MAKECMDGOALS)),)
@@ -28,8 +28,13 @@ endif
 quick: install  ## run the tests that need only one process
 	$(PYTEST) --tier quick --numprocesses auto
 
-test: lint sandbox  ## run the linters and the main tests
+test: install sandbox  ## run the linters and the main tests
+	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-style compile-tests
 	$(call run_tests,--tier quick --tier standard)
+
+# The type checker leaves one core idle. Without this step, all workers would compile the same files at the same time.
+compile-tests:  ## the part of test that compiles the tests
+	@$(BIN)/python -m pytest --collect-only --tier quick >/dev/null || true  # The real run reports any error.
 
 test-all: test  ## run everything that CI runs
 	@$(MAKE) --no-print-directory test-extended

@@ -25,6 +25,7 @@ LOCK = HERE / "requirements.lock"
 VENV = HERE / ".venv"
 PYTHON = VENV / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
 SITE_PACKAGES = "Lib/site-packages" if os.name == "nt" else "lib/python*/site-packages"
+TESTS_OF_PACKAGES = r"site-packages.*[/\\]tests[/\\]"  # Nothing imports these files.
 STAMP = VENV / "ready"  # This file is written last, and identifies the lock file that was installed.
 SETTINGS = "jupyter/labconfig/default_setting_overrides.json"
 MEGABYTES = 900 if (HERE / "autograder").is_dir() else 420  # The student bundle needs less disk space.
@@ -105,7 +106,7 @@ def install() -> None:
     # Compile now, because a grading sandbox cannot cache bytecode. pip would use only one core for this.
     libraries = VENV.glob(SITE_PACKAGES)
     packages = [HERE / name for name in ("ds101", "autograder") if (HERE / name).is_dir()]
-    compiler = [str(PYTHON), "-W", "ignore", "-m", "compileall", "-qq", "-j", "0"]
+    compiler = [str(PYTHON), "-W", "ignore", "-m", "compileall", "-qq", "-j", "0", "-x", TESTS_OF_PACKAGES]
     # Like pip, ignore failures. Some packages include files that are not meant to be imported.
     subprocess.run([*compiler, *map(str, [*libraries, *packages])], check=False)
     # Turn off the news prompt and the update check, even when JupyterLab is started directly.
