@@ -24,8 +24,6 @@ HERE = Path(__file__).resolve().parent
 LOCK = HERE / "requirements.lock"
 VENV = HERE / ".venv"
 PYTHON = VENV / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
-SITE_PACKAGES = "Lib/site-packages" if os.name == "nt" else "lib/python*/site-packages"
-TESTS_OF_PACKAGES = r"site-packages.*[/\\]tests[/\\]"  # Nothing imports these files.
 STAMP = VENV / "ready"  # This file is written last, and identifies the lock file that was installed.
 SETTINGS = "jupyter/labconfig/default_setting_overrides.json"
 MEGABYTES = 900 if (HERE / "autograder").is_dir() else 420  # The student bundle needs less disk space.
@@ -101,14 +99,11 @@ def install() -> None:
     version than the lock file allows, and fail.
     """
     pip = [str(PYTHON), "-m", "pip", "install", "--disable-pip-version-check"]
-    run_with_progress([*pip, "--require-hashes", "--no-deps", "--no-compile", "-r", str(LOCK)])
+    run_with_progress([*pip, "--require-hashes", "--no-deps", "-r", str(LOCK)])
     subprocess.run([*pip, "--quiet", "--no-deps", "--no-build-isolation", "--editable", str(HERE)], check=True)
-    # Compile now, because a grading sandbox cannot cache bytecode. pip would use only one core for this.
-    libraries = VENV.glob(SITE_PACKAGES)
-    packages = [HERE / name for name in ("ds101", "autograder") if (HERE / name).is_dir()]
-    compiler = [str(PYTHON), "-W", "ignore", "-m", "compileall", "-qq", "-j", "0", "-x", TESTS_OF_PACKAGES]
-    # Like pip, ignore failures. Some packages include files that are not meant to be imported.
-    subprocess.run([*compiler, *map(str, [*libraries, *packages])], check=False)
+    # Compile now, because a grading sandbox cannot cache bytecode.
+    packages = [str(HERE / name) for name in ("ds101", "autograder") if (HERE / name).is_dir()]
+    subprocess.run([str(PYTHON), "-m", "compileall", "-q", *packages], check=True)
     # Turn off the news prompt and the update check, even when JupyterLab is started directly.
     write_atomically(VENV / "etc" / SETTINGS, (HERE / "ds101" / SETTINGS).read_text(encoding="utf-8"))
 
@@ -140,9 +135,9 @@ def run_with_progress(command: "list[str]") -> None:
 
 
 def show_install_count(total: int, status: "Status", done: threading.Event) -> None:
-    """Show how many packages have been installed. pip prints nothing in this phase."""
+    """Show how many packages have been installed. pip prints nothing in this phase, which takes half of the time."""
     began = time.time()
-    pattern = f"{SITE_PACKAGES}/*.dist-info"
+    pattern = "Lib/site-packages/*.dist-info" if os.name == "nt" else "lib/python*/site-packages/*.dist-info"
     while not done.wait(0.5):
         with suppress(OSError):  # A package that is being replaced may disappear during the scan.
             installed = [path for path in VENV.glob(pattern) if path.stat().st_mtime >= began]
