@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import json
 import posixpath
 import re
@@ -67,7 +68,10 @@ def _readmes(files: Mapping[str, bytes], units: Mapping[str, Unit]) -> dict[str,
 
 
 def _decode(page: bytes) -> str:
-    """Decode a page so that `_encode` restores its bytes, even if an instructor did not save it as UTF-8."""
+    """Decode a page so that `_encode` keeps its characters, even if an instructor did not save it as UTF-8."""
+    # The text that we add is UTF-8, which cannot share a file with UTF-16. Such a page is therefore converted.
+    if page.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return page.decode("utf-16", errors="replace")
     return page.decode(errors="surrogateescape")
 
 
