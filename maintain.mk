@@ -6,6 +6,7 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 # Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
 WORKERS ?= 4
 SEED ?= 1
+LINTERS := lint-types lint-style
 PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(PYTEST_OPTIONS)
 # Without cached bytecode, every worker would compile all the tests again.
 unexport PYTHONDONTWRITEBYTECODE
@@ -29,7 +30,7 @@ quick: install  ## run the tests that need only one process
 	$(PYTEST) --tier quick --numprocesses auto
 
 test: install sandbox  ## run the linters and the main tests
-	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-style compile-tests
+	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS) compile-tests
 	$(call run_tests,--tier quick --tier standard)
 
 # The type checker leaves one core idle. Without this step, all workers would compile the same files at the same time.
@@ -66,7 +67,7 @@ versions: install  ## update the records of the labs' trials, points and sample 
 	$(BIN)/python tests/support/score_promise.py
 
 lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources
-	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-style
+	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS)
 
 lint-types:  ## the part of lint that checks types
 	$(BIN)/mypy

@@ -41,7 +41,7 @@ def compare(mutant: Mutant, grading: Effort, notebook: Effort = NOTEBOOK) -> lis
     affected = _affected(mutant, parts)
     messages = []
     for task in lab.parts:
-        asked = [prop for prop in affected if lab.last_part_of(prop) == task]
+        asked = [prop for prop in lab.properties_of_task(task) if prop in affected]
         results = results_of(mutant.lab, parts, asked, notebook)
         if any(result.verdict is Verdict.BROKEN for _, result in results):
             break
