@@ -2,25 +2,34 @@
 
 from __future__ import annotations
 
-from importlib import import_module
-
-from benchmarks import grading
+from benchmarks import (
+    draw,
+    explorer,
+    grading,
+    grading_cost,
+    lab_checks,
+    linearizability,
+    long_traces,
+    round_trip,
+    simulation,
+    startup,
+    throughput,
+)
 from benchmarks.comparison import show
 
-NAMES = (
-    "startup",
-    "throughput",
-    "round_trip",
-    "draw",
-    "long_traces",
-    "simulation",
-    "explorer",
-    "linearizability",
-    "lab_checks",
-    "grading_cost",
+MODULES = (
+    startup,
+    throughput,
+    round_trip,
+    draw,
+    long_traces,
+    simulation,
+    explorer,
+    linearizability,
+    lab_checks,
+    grading_cost,
 )
 
 if __name__ == "__main__":
-    modules = [import_module(f"benchmarks.{name}") for name in NAMES]
-    library_passed = show([comparison for module in modules for comparison in module.compare()])
+    library_passed = show([comparison for module in MODULES for comparison in module.compare()])
     raise SystemExit(0 if grading.main() and library_passed else 1)
