@@ -37,7 +37,7 @@ DEFAULT_TIERS = ("quick", "standard", "extended")
 # A run of only such tests does not import the files that never mention their markers.
 RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
 SOAK_FIXTURES = frozenset({"count", "soak_seed"})
-GC_THRESHOLD = 20_000  # With the default, tests that build long traces spend much of their time in collections.
+GC_THRESHOLD = 20_000  # Long traces are many small objects that stay alive, so frequent collections free little.
 SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample`.
 
 

@@ -41,7 +41,7 @@ def _lines(text: str) -> set[str]:
 
 
 def _unquoted(line: str) -> str:
-    # A regular expression would be several times slower, and every line of the bundle passes through here.
+    # Every line of the bundle passes through here, so this examines only the ends of a line for quotation marks.
     line = line.lstrip().removeprefix('"')
     if line.endswith(('"', '",')):
         line = line.removesuffix(",").removesuffix('"').removesuffix("\\n")
