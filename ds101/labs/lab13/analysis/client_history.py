@@ -44,5 +44,16 @@ def check_history(run: Run, replies: CheckResult = INCOMPLETE) -> CheckResult:
     searched = replies
     if operations and not peers_in(run.settings):  # Test peers add writes that are not in the history.
         searched = LINEARIZABLE.applied_to(linearizable(operations, Register(meaning=_as_register)))
-    has_read = any(op.outcome == "ok" and op.request.value is None and op.reply.value is not None for op in operations)
-    return searched if has_read or searched.verdict is Verdict.BROKEN else inconclusive("No read returned a value.")
+    return requiring_a_read(searched, run)
+
+
+def requiring_a_read(result: CheckResult, run: Run) -> CheckResult:
+    """Return a violation as it is, and any other result only if some read returned a value.
+
+    Otherwise, the result would also be true of nodes that reply to every request without storing anything.
+    """
+    has_read = any(
+        operation.outcome == "ok" and operation.request.value is None and operation.reply.value is not None
+        for operation in requests_in(run.history, Request, is_reply)
+    )
+    return result if has_read or result.verdict is Verdict.BROKEN else inconclusive("No read returned a value.")

@@ -6,6 +6,7 @@ from itertools import pairwise
 
 from ds101.checks.result import CheckResult, broken, first_broken, holds, inconclusive
 from ds101.labs.lab13.analysis import rules
+from ds101.labs.lab13.analysis.client_history import requiring_a_read
 from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Sent
 from ds101.labs.lab13.given import Reply
 from ds101.labs.lab13.harness.nodes import Timing
@@ -92,7 +93,8 @@ def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
 def check_availability(run: Run) -> CheckResult:
     """Check that the auditor received a Reply each time that it tried all nodes, and that no follower was stuck."""
     if run.audits:
-        return rules.for_task(rules.CONNECTED_MAJORITY_REPLIES, run.settings).applied_to(available(run))
+        rule = rules.for_task(rules.CONNECTED_MAJORITY_REPLIES, run.settings)
+        return requiring_a_read(rule.applied_to(available(run)), run)
     attempts, size = [operation for operation in run.history if operation.client == AUDITOR], len(run.classes)
     if run.settings.get("scripted"):  # Here, n1 is the leader, and its followers acknowledge everything at once.
         deadline = REPLICATION_INTERVALS * Timing.of(run.settings).heartbeat
