@@ -102,6 +102,23 @@ def test_a_sample_depends_only_on_its_seed_and_leaves_out_what_ci_runs(run):
     assert sample == cases(1) != cases(2)
 
 
+@pytest.mark.parametrize(("options", "limit"), [((), 300), (("--soak",), 7200)])
+def test_only_a_test_that_does_more_in_a_soak_gets_more_time(run, options, limit):
+    source = f"""
+        pytestmark = pytest.mark.timeout(300)
+
+        @pytest.fixture
+        def count(): pass
+
+        def test_ordinary(request):
+            assert request.node.get_closest_marker("timeout").args == (300,)
+
+        def test_repeated(request, count):
+            assert request.node.get_closest_marker("timeout").args == ({limit},)
+    """
+    assert outcomes(run(source, "-ppytest_timeout", *options)) == {"ordinary": "PASSED", "repeated": "PASSED"}
+
+
 def test_a_sample_without_a_soak_is_refused(run):
     assert "--sample needs --soak." in run("", "--sample").stderr
 

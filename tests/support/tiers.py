@@ -39,6 +39,7 @@ RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
 SOAK_FIXTURES = frozenset({"count", "soak_seed"})
 GC_THRESHOLD = 20_000  # Long traces are many small objects that stay alive, so frequent collections free little.
 SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample`.
+SOAK_TIMEOUT = 7200  # seconds
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -120,6 +121,9 @@ def pytest_collection() -> Generator[None, object, object]:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     for item in items:
         check_that_file_mentions_markers(item)
+        if config.getoption("--soak") and does_more_in_a_soak(item):
+            # A limit that suits the usual counts would stop the full ones on a slow machine.
+            item.add_marker(pytest.mark.timeout(SOAK_TIMEOUT), append=False)
     tiers = selected_tiers(config)
     selected = [item for item in items if tier_of(item) in tiers]
     if config.getoption("--sample"):

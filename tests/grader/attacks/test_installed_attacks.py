@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from installed import KINDS, create_environment
 
-pytestmark = [pytest.mark.soak, pytest.mark.sandbox, pytest.mark.needs("bubblewrap"), pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.soak, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 TEST_TOOLS = ("hypothesis", "locket", "pytest", "pytest-timeout", "pytest-xdist")
 RUN_PYTEST = """
 import sys, pytest

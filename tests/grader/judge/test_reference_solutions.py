@@ -47,7 +47,6 @@ def test_a_reference_solution_loses_no_point_in_all_of_a_labs_trials(grade_parts
 
 @pytest.mark.soak
 @pytest.mark.sample(6)
-@pytest.mark.timeout(7200)
 @pytest.mark.parametrize("design", [reference, alternative])
 @pytest.mark.parametrize("lab", labs())
 def test_correct_solutions_get_full_points_at_the_size_used_for_grading(grade_parts, lab, design, soak_seed):

@@ -36,7 +36,6 @@ def test_a_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
 
 @pytest.mark.soak
 @pytest.mark.sample(6)
-@pytest.mark.timeout(7200)
 @for_each_mutant(labs())
 def test_every_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
     grade_parts: Any, mutant: Mutant
