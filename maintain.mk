@@ -7,7 +7,10 @@ LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 WORKERS ?= 4
 SEED ?= 1
 LINTERS := lint-types lint-style
-PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(PYTEST_OPTIONS)
+SELECTION := $(strip $(if $(AREA),--area="$(AREA)") $(if $(LAB),--lab="$(LAB)"))
+PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(SELECTION) $(PYTEST_OPTIONS)
+# Some tests run make, which must not inherit the selection.
+unexport AREA LAB
 # Without cached bytecode, every worker would compile all the tests again.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -18,7 +21,7 @@ $(PYTEST) $(1) -m realtime
 endef
 
 .PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons
-.PHONY: compile-tests grade mutants counterexamples versions notebooks coverage pictures cli site serve package bench lock
+.PHONY: compile-tests grade mutants counterexamples versions record notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
 ifneq ($(filter install,$(MAKECMDGOALS)),)
@@ -26,11 +29,17 @@ install::
 	@sh .ci/javascript --install
 endif
 
-quick: install  ## run the tests that need only one process
+# This only saves time. `install` completes the environment, or creates it if this rule has not.
+$(VENV):
+	@$(PYTHON) .ci/preinstall.py
+
+quick: $(VENV) install  ## run the tests that need only one process
 	$(PYTEST) --tier quick --numprocesses auto
 
-test: install sandbox  ## run the linters and the main tests
+test: $(VENV) install sandbox  ## run the linters and the main tests, or some tests: make test AREA=explorer, LAB=lab09
+ifeq ($(SELECTION),)
 	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS) compile-tests
+endif
 	$(call run_tests,--tier quick --tier standard)
 
 # The type checker leaves one core idle. Without this step, all workers would compile the same files at the same time.
@@ -65,6 +74,9 @@ counterexamples: install  ## store a counterexample for each rule that has none:
 versions: install  ## update the records of the labs' trials, points and sample scores
 	$(BIN)/python tests/support/lab_digests.py
 	$(BIN)/python tests/support/score_promise.py
+
+record: install sandbox browser  ## record the API and the stored data of a release
+	PYTHONPATH=tests/support $(BIN)/python -m tests.project.compatibility.record
 
 lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources
 	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS)

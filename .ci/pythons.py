@@ -75,10 +75,14 @@ def from_conda(version: str) -> str | None:
 def create_environment(python: str, ready: Path) -> None:
     """Create an environment, and touch the file `ready` once it is complete."""
     folder = ready.parent
-    subprocess.run([python, "-m", "venv", "--clear", folder], check=True)
+    subprocess.run([python, "-m", "venv", "--clear", "--without-pip", folder], check=True)
     (folder / "requirements.lock").write_text("".join(locked(needed(*NEEDED))))
-    pip = [folder / "bin" / "pip", "install", "--quiet", "--no-compile"]  # The tests import only a few of the modules.
-    subprocess.run([*pip, "--require-hashes", "--no-deps", "-r", folder / "requirements.lock"], check=True)
+    options = ["--quiet", "--require-hashes", "--no-deps", "-r", folder / "requirements.lock"]
+    new_python = folder / "bin" / "python"
+    uv = [sys.executable, "-m", "uv", "pip", "install", "--python", new_python, "--link-mode", "copy"]
+    if subprocess.run([*uv, *options]).returncode:  # uv is much faster, but only pip may be configured for an index.
+        subprocess.run([new_python, "-m", "ensurepip"], check=True)
+        subprocess.run([new_python, "-m", "pip", "install", "--no-compile", *options], check=True)
     ready.touch()
 
 

@@ -16,6 +16,7 @@ from ds101.labs import own_labs
 # pyproject.toml cannot name these, because students receive that file without the tests.
 pytest_plugins = [
     "tiers",
+    "areas",
     "requirements",
     "single_process",
     "slowest_first",

@@ -35,7 +35,7 @@ def test_make_start_uses_the_given_python():
 
 @pytest.mark.parametrize("target", ["install", "quick", "test", "test-all", "soak", "notebooks", "browser"])
 def test_the_main_targets_install_the_environment_first(target):
-    assert make("--dry-run", target).stdout.startswith("python3 start.py --install\n")
+    assert make("--dry-run", "--assume-old=.venv", target).stdout.startswith("python3 start.py --install\n")
 
 
 def pytest_selections(*arguments: str) -> list[tuple[set[str], str]]:
@@ -52,6 +52,14 @@ def test_make_test_all_runs_each_tier_once_with_and_once_without_the_realtime_te
     selections = pytest_selections("test-all")
     selected = sorted((tier, markers) for tiers, markers in selections for tier in tiers)
     assert selected == sorted(product(DEFAULT_TIERS, ["realtime", "not realtime"]))
+
+
+@pytest.mark.parametrize(("variable", "option"), [("AREA=explorer", "--area=explorer"), ("LAB=lab09", "--lab=lab09")])
+def test_an_area_or_a_lab_is_tested_without_the_linters(variable, option):
+    lines = make("--dry-run", "test-all", variable).stdout.splitlines()
+    commands = [shlex.split(line) for line in lines if "/pytest " in line]
+    assert [option in command for command in commands] == [True] * 4
+    assert not [line for line in lines if "mypy" in line]
 
 
 def test_ci_runs_all_of_make_test_all():

@@ -12,7 +12,7 @@ from paths import ROOT
 
 pytestmark = pytest.mark.subprocess
 
-PLUGINS = ("tiers", "requirements", "single_process", "slowest_first", "full_stack")
+PLUGINS = ("tiers", "areas", "requirements", "single_process", "slowest_first", "full_stack")
 ONE_OF_EACH = """
     def test_quick(): pass
 
@@ -100,6 +100,44 @@ def test_a_sample_depends_only_on_its_seed_and_leaves_out_what_ci_runs(run):
     sample = cases(1)
     assert Counter(name for name, _ in sample) == {"repeated": 1, "default": 2, "marked": 5}
     assert sample == cases(1) != cases(2)
+
+
+REPEATED_FOR_LABS = """
+    @pytest.mark.slow
+    @pytest.mark.in_make_test("lab01")
+    @pytest.mark.in_ci("lab01", "lab02")
+    @pytest.mark.parametrize("lab", ["lab01", "lab02", "lab03"])
+    def test_lab(lab): pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("options", "labs"),
+    [
+        (("--tier=standard",), ["lab01"]),
+        (("--tier=extended",), ["lab02"]),
+        (("--soak", "--sample"), ["lab03"]),
+        (("--tier=standard", "--lab=lab03"), ["lab03"]),
+    ],
+)
+def test_the_cases_of_a_repeated_test_are_divided_among_the_tiers(run, options, labs):
+    assert re.findall(r"::test_lab\[(\w+)\] PASSED", run(REPEATED_FOR_LABS, *options).stdout) == labs
+
+
+def test_a_marker_that_names_a_missing_case_is_refused(run):
+    result = run(REPEATED_FOR_LABS.replace('in_ci("lab01"', 'in_ci("lab99"'))
+    assert "`in_ci` names 'lab99', but no case has that in its ID." in result.stderr
+
+
+@pytest.mark.parametrize(
+    ("option", "message"),
+    [
+        ("--area=exploder", "no area called 'exploder'. Did you mean explorer?"),
+        ("--lab=9", "The labs are lab00, lab01"),
+    ],
+)
+def test_an_unknown_area_or_lab_is_refused_with_the_known_ones(run, option, message):
+    assert message in run("", option).stderr
 
 
 @pytest.mark.parametrize(("options", "limit"), [((), 300), (("--soak",), 7200)])

@@ -7,7 +7,7 @@ import argparse
 import gc
 import re
 from collections import defaultdict
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from functools import cache
 from pathlib import Path
 from random import Random
@@ -25,6 +25,8 @@ MARKERS = {
     "browser": "drives a real Chromium",
     "extended": "is expensive, or needs the network or root, so `make test` leaves it to `make test-all`",
     "soak": "is a long repetition that runs only with --soak",
+    "in_make_test(*cases)": "repeats for many cases, and `make test` leaves all but these to the extended tier",
+    "in_ci(*cases)": "repeats for many cases, and CI leaves all but these to the soak tests",
     "sample(cases)": "has this many of its cases in the sample that `make soak` runs",
 }
 # A test belongs to the first tier for which it has a marker. A test without these markers is quick.
@@ -33,12 +35,15 @@ TIER_MARKERS = {
     "extended": ("browser", "extended"),
     "standard": ("cluster", "grading", "notebook", "realtime", "sandbox", "slow", "subprocess"),
 }
+# These markers name a fixed part of a test's cases. The other cases belong to the given tier.
+TIERS_OF_OTHER_CASES = {"in_ci": "soak", "in_make_test": "extended"}
 DEFAULT_TIERS = ("quick", "standard", "extended")
 # A run of only such tests does not import the files that never mention their markers.
-RARE_MARKERS = ("realtime", *TIER_MARKERS["extended"])
+EXTENDED_MARKERS = (*TIER_MARKERS["extended"], "in_make_test")
+RARE_MARKERS = ("realtime", *EXTENDED_MARKERS)
 SOAK_FIXTURES = frozenset({"count", "soak_seed"})
 GC_THRESHOLD = 20_000  # Long traces are many small objects that stay alive, so frequent collections free little.
-SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample`.
+SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample` or `in_ci`.
 SOAK_TIMEOUT = 7200  # seconds
 
 
@@ -68,7 +73,29 @@ def tier_of(item: pytest.Item) -> str:
     if isinstance(item, pytest.DoctestItem):
         return "standard"  # A doctest cannot have markers, and some of them start processes.
     names = {marker.name for marker in item.iter_markers()}
+    names.update(tier for name, tier in TIERS_OF_OTHER_CASES.items() if is_left_out_by(name, item))
     return next((tier for tier, markers in TIER_MARKERS.items() if names.intersection(markers)), "quick")
+
+
+def is_left_out_by(name: str, item: pytest.Item) -> bool:
+    """Return whether a test has a marker that names some of its cases, but not this one."""
+    marker = item.get_closest_marker(name)
+    # Someone who tests one lab wants that lab's case of every repeated test.
+    if marker is None or item.config.getoption("--lab", None):
+        return False
+    return not any(part in case_of(item) for part in marker.args)
+
+
+def case_of(item: pytest.Item) -> str:
+    """Return the ID of a test's parameters."""
+    return item.name.partition("[")[2]
+
+
+def cases_by_test(items: Iterable[pytest.Item]) -> dict[str, list[pytest.Item]]:
+    cases = defaultdict(list)
+    for item in items:
+        cases[item.nodeid.partition("[")[0]].append(item)
+    return cases
 
 
 def selected_tiers(config: pytest.Config) -> set[str]:
@@ -100,7 +127,7 @@ def may_have_selected_tests(path: Path, config: pytest.Config) -> bool:
     if runs_only_realtime_tests(config):
         return mentions(path, "realtime")
     if selected_tiers(config) == {"extended"}:
-        return any(mentions(path, marker) for marker in TIER_MARKERS["extended"])
+        return any(mentions(path, marker) for marker in EXTENDED_MARKERS)
     # Unless a package is imported before its modules, pytest executes a module twice if the package imports it too.
     return path.name.startswith(("test_", "__init__")) or ">>>" in source_of(path)
 
@@ -124,6 +151,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         if config.getoption("--soak") and does_more_in_a_soak(item):
             # A limit that suits the usual counts would stop the full ones on a slow machine.
             item.add_marker(pytest.mark.timeout(SOAK_TIMEOUT), append=False)
+    has_all_cases = not config.getoption("lf", False) and not any("[" in argument for argument in config.args)
+    if has_all_cases:
+        check_that_named_cases_exist(items)
     tiers = selected_tiers(config)
     selected = [item for item in items if tier_of(item) in tiers]
     if config.getoption("--sample"):
@@ -138,15 +168,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def soak_sample(items: list[pytest.Item], seed: int) -> list[pytest.Item]:
     """Return a seeded sample of the cases of each test that does more with --soak than without it."""
-    cases_by_test = defaultdict(list)
-    for item in filter(does_more_in_a_soak, items):
-        cases_by_test[item.nodeid.partition("[")[0]].append(item)
     chosen = set()
-    for test, cases in cases_by_test.items():
-        marker = cases[0].get_closest_marker("sample")
-        size = marker.args[0] if marker else SAMPLED_CASES
-        chosen.update(Random(f"{seed} {test}").sample(cases, min(size, len(cases))))
+    for test, cases in cases_by_test(filter(does_more_in_a_soak, items)).items():
+        chosen.update(Random(f"{seed} {test}").sample(cases, min(sample_size(cases[0]), len(cases))))
     return [item for item in items if item in chosen]
+
+
+def sample_size(item: pytest.Item) -> int:
+    if marker := item.get_closest_marker("sample"):
+        return marker.args[0]
+    # CI already runs a part of such a test, and the soak test has little time to spare.
+    return 1 if item.get_closest_marker("in_ci") else SAMPLED_CASES
 
 
 def does_more_in_a_soak(item: pytest.Item) -> bool:
@@ -161,6 +193,16 @@ def check_that_file_mentions_markers(item: pytest.Item) -> None:
     for marker in item.iter_markers():
         if marker.name in RARE_MARKERS and not mentions(item.path, marker.name):
             raise pytest.UsageError(f"{item.nodeid}: write `pytest.mark.{marker.name}` in the test's own file.")
+
+
+def check_that_named_cases_exist(items: list[pytest.Item]) -> None:
+    """Refuse a marker that names a missing case, because renaming a case could otherwise take a test out of CI."""
+    for test, cases in cases_by_test(items).items():
+        markers = (marker for marker in cases[0].iter_markers() if marker.name in TIERS_OF_OTHER_CASES)
+        for marker in markers:
+            for part in marker.args:
+                if not any(part in case_of(case) for case in cases):
+                    raise pytest.UsageError(f"{test}: `{marker.name}` names {part!r}, but no case has that in its ID.")
 
 
 def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
