@@ -20,6 +20,8 @@ from itertools import permutations
 from pathlib import Path
 
 import pytest
+from lab_digests import is_release
+from packaging.version import Version
 from paths import ROOT
 
 from ds101 import Simulation, Trace, __version__
@@ -30,10 +32,29 @@ from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, Save
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.loading.submission import parts_in
 from ds101.labs.specification import Effort, find_lab
+from tests.project.compatibility import record
 from tests.project.compatibility.public import commands, find, parameters
-from tests.project.compatibility.record import SAVING_LABS, Adder, broken_by, empty_clone, run, run_module
+from tests.project.compatibility.record import (
+    GRADERS_COMMENT,
+    GRADERS_POINTS,
+    SOLVED,
+    WRITTEN_QUESTION,
+    Adder,
+    broken_by,
+    digest_of_run,
+    empty_clone,
+    records,
+    run,
+    run_module,
+)
 
-RELEASES = sorted(ROOT.glob("tests/project/compatibility/format*"))
+RELEASES = list(records().values())
+NEWEST = RELEASES[-1].name
+FIRST_COMPLETE_RECORD = Version("1.0.0")  # Only some earlier releases were recorded, and with fewer samples.
+SAMPLES = (
+    "cluster.json", "commands.json", "course.tar.xz", "exam/seed.json", "gradebook.sql", "graders-file.csv",
+    "my-labs", "names.txt", "replays.json", "saved-counterexamples", "settings.txt", "simulation.json", "stages",
+)  # fmt: skip
 REPLAYS = [
     pytest.param(release, saved, id=f"{release.name} {saved['lab']} {saved['line'][:50]}")
     for release in RELEASES
@@ -114,6 +135,41 @@ def calls(signature: inspect.Signature) -> Iterator[tuple[list[str], list[str]]]
     yield positional, [p.name for p in params if p.name not in positional]
 
 
+def releases_to_record(changelog: str, version: str) -> set[Version]:
+    """Return the releases that must have a record: those in a changelog, and the current version if it is one."""
+    named = [*re.findall(r"^## (\d\S+)$", changelog, re.MULTILINE), version]
+    return {Version(name) for name in named if is_release(name) and Version(name) >= FIRST_COMPLETE_RECORD}
+
+
+def test_every_release_has_a_complete_record():
+    for version in releases_to_record((ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), __version__):
+        assert version in records(), f"Release {version} has no record. Run `make record` in a checkout of it."
+        folder = records()[version]
+        assert [name for name in SAMPLES if not (folder / name).exists()] == []
+        course = json.loads(archived_files(folder / "course.tar.xz")["course/ds101-course.json"])
+        assert course["version"] == str(version), f"{folder.name} was recorded with another version."
+        assert {saved["lab"] for saved in json.loads((folder / "replays.json").read_bytes())} == set(course["checks"])
+
+
+@pytest.mark.parametrize(
+    ("changelog", "version", "expected"),
+    [
+        ("## 1.0.1.dev0\n## 1.0.0\n## 0.18.0", "1.0.1.dev0", "1.0.0"),
+        ("## 1.0.1.dev0\n## 1.0.0", "1.0.1", "1.0.0 1.0.1"),
+        ("## 1.1.0.dev0\n## 1.0.1\n## 1.0.0", "1.1.0.dev0", "1.0.0 1.0.1"),
+    ],
+)
+def test_a_release_needs_a_record_from_the_moment_that_it_is_named(changelog, version, expected):
+    assert releases_to_record(changelog, version) == set(map(Version, expected.split()))
+
+
+@pytest.mark.parametrize(("version", "problem"), [("1.0.1.dev0", "Only a release"), ("1.0.0", "already recorded")])
+def test_neither_a_development_version_nor_a_recorded_release_is_recorded(version, problem, monkeypatch):
+    monkeypatch.setattr(record, "__version__", version)
+    with pytest.raises(SystemExit, match=problem):
+        record.main()
+
+
 @pytest.mark.slow
 @for_each()
 def test_every_public_name_still_exists_and_accepts_its_old_arguments(release):
@@ -149,6 +205,14 @@ def test_every_command_still_accepts_its_old_options(release):
         assert not missing, f"`ds101 {command}` no longer accepts {missing}. Keep old options as hidden aliases."
 
 
+@pytest.mark.needs("linux")
+@for_each("settings.txt")
+def test_every_setting_still_exists(recorded: Path):
+    from autograder.grading.settings import SETTINGS
+
+    assert set(recorded.read_text(encoding="utf-8").split()) <= set(SETTINGS)
+
+
 @pytest.mark.parametrize("runtime", ["cluster", "simulation"])
 @for_each()
 def test_a_saved_trace_loads_with_the_same_digest_and_text(release, runtime):
@@ -162,13 +226,16 @@ def test_a_seed_still_produces_the_same_run(release):
     assert f"{trace.digest()}\n{trace.text()}\n" == (release / "simulation.txt").read_text(encoding="utf-8")
 
 
+@pytest.mark.in_make_test(NEWEST)
 @pytest.mark.cluster
 @pytest.mark.parametrize(("release", "saved"), REPLAYS)
 def test_a_replay_line_still_produces_the_same_steps(release, saved):
     parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
-    recorded = [corrected(step) for step in saved["steps"]]
-    if finding.trace is None:
+    recorded = [corrected(step) for step in saved.get("steps", ())]
+    if "run" in saved:
+        assert digest_of_run(finding.trace) == saved["run"]
+    elif finding.trace is None:
         assert list(finding.steps) == recorded
     else:
         # Releases abridge a run in different ways, so the recorded rows are looked up, in order, in the complete list.
@@ -182,10 +249,13 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
 
 
 @pytest.mark.cluster
-@pytest.mark.parametrize("lab", SAVING_LABS)
-@for_each("saved-counterexamples")
-def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(recorded: Path, lab, tmp_path, monkeypatch):
-    (path,) = recorded.glob(f"{lab}-*.json")
+@pytest.mark.parametrize(
+    "path",
+    [path for release in RELEASES for path in sorted(release.glob("saved-counterexamples/*.json"))],
+    ids=lambda path: f"{path.parents[1].name} {path.name[:5]}",
+)
+def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(path: Path, tmp_path, monkeypatch):
+    recorded, lab = path.parent, path.name[:5]
     entry = json.loads(path.read_bytes())
     monkeypatch.delenv(IGNORE_SAVED)
     shutil.copytree(recorded, tmp_path / FOLDER)
@@ -208,22 +278,44 @@ def archived_files(path: Path) -> dict[str, bytes]:
         return {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
 
 
+def unpack(archive: Path, folder: Path) -> dict[str, bytes]:
+    """Write an archive's files to a folder, and return them."""
+    files = archived_files(archive)
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+    return files
+
+
+@pytest.mark.extended
+@pytest.mark.grading
+@pytest.mark.needs("linux")
+@for_each("graders-file.csv")
+def test_a_graders_file_is_still_imported_into_its_course(recorded: Path, tmp_path):
+    from nbgrader.api import Gradebook
+
+    unpack(recorded.with_name("course.tar.xz"), tmp_path)
+    run_module(tmp_path / "course", "ds101", "import-grades", "lab05", recorded, "--yes")
+    with Gradebook(f"sqlite:///{tmp_path / 'course/gradebook.db'}") as book:
+        answer = (WRITTEN_QUESTION, SOLVED, SOLVED, "ada")
+        assert book.find_grade(*answer).manual_score == GRADERS_POINTS
+        assert book.find_comment(*answer).manual_comment == GRADERS_COMMENT
+
+
+@pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.needs("linux")
 @for_each("course.tar.xz")
 def test_a_course_folder_is_upgraded_and_keeps_its_grades_and_files(recorded: Path, tmp_path):
-    files = archived_files(recorded)
-    for name, content in files.items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_bytes(content)
+    files = unpack(recorded, tmp_path)
     course, old = tmp_path / "course", json.loads(files["course/ds101-course.json"])
 
     report = run_module(course, "ds101", "export", "--output", "again.csv").stderr
     if old["version"] != __version__:
         assert f"upgraded from {old['version']} to {__version__}." in report
         assert ("No grades are stale." in report) == (old["checks"]["lab05"] == VERSIONS["lab05"]), report
-    record = json.loads((course / "ds101-course.json").read_bytes())
-    assert record == old | {"version": __version__, "checks": VERSIONS}
+    upgraded = json.loads((course / "ds101-course.json").read_bytes())
+    assert upgraded == old | {"version": __version__, "checks": VERSIONS}
     assert (course / "again.csv").read_bytes() == files["course/marks.csv"]
     own = re.compile(r"course/(my|slides/|submitted/|autograded/|deadlines|grading_secret)")
     assert [name for name in files if own.match(name) and (tmp_path / name).read_bytes() != files[name]] == []
@@ -259,17 +351,20 @@ def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
     assert asdict(course.limits).items() >= dict(course.setting("limits", {})).items()
 
 
+@pytest.mark.in_make_test(NEWEST)
 @pytest.mark.subprocess
 @pytest.mark.needs("linux")
 @for_each("exam")
 def test_an_exam_folder_still_produces_the_same_exams(recorded: Path, tmp_path):
-    record = json.loads((recorded / "seed.json").read_bytes())
+    seed = json.loads((recorded / "seed.json").read_bytes())
     shutil.copytree(recorded, tmp_path / "exam")
-    run_module(tmp_path, "ds101", "exam", "--count", str(len(record["digests"])), "--output", "exam")
+    run_module(tmp_path, "ds101", "exam", "--count", str(len(seed["digests"])), "--output", "exam")
     assert (tmp_path / "exam/answer-key.html").is_file()
-    assert json.loads((tmp_path / "exam/seed.json").read_bytes()).items() >= record.items()
+    assert json.loads((tmp_path / "exam/seed.json").read_bytes()).items() >= seed.items()
 
 
+@pytest.mark.extended
+@pytest.mark.in_ci("0.9.0", NEWEST)
 @pytest.mark.subprocess
 @pytest.mark.needs("linux")
 @for_each("my-labs")
@@ -281,6 +376,7 @@ def test_an_instructors_own_lab_still_accepts_its_solution_and_catches_its_mutan
     run_module(clone, "autograder.mutants", "lab50")
 
 
+@pytest.mark.in_ci("0.9.0")
 @pytest.mark.extended
 @for_each("*.ipynb")
 def test_a_solved_notebook_still_gets_full_points(recorded: Path, tmp_path):

@@ -12,10 +12,12 @@ from paths import ROOT
 from ds101.labs.replays.former_stages import FORMER_STAGES
 from ds101.labs.replays.outcome import ReplayOutcome, outcome_of
 from ds101.labs.specification import find_lab
+from tests.project.compatibility.record import records
 from tests.project.compatibility.stage_lines import replay, stage_names
 
 SAMPLES = ROOT / "tests/project/compatibility"
 FILES = sorted(SAMPLES.glob("format*/stages/lab*.json"))
+NEWEST = records()[max(records())].name
 # The number of stages in each lab of release 0.18.0. For lab01, which has no stages, it is the number of properties.
 STAGE_COUNTS = {
     "lab00": 1, "lab01": 16, "lab02": 14, "lab03": 25, "lab04": 22, "lab05": 17, "lab06": 7,
@@ -42,14 +44,21 @@ def replayed(path, entry):
 def test_every_stage_of_every_lab_of_release_0_18_0_has_a_line():
     recorded = {path.stem: json.loads(path.read_bytes()) for path in SAMPLES.glob("format1-0.18.0/stages/*.json")}
     assert {lab: len(entries) for lab, entries in recorded.items()} == STAGE_COUNTS
-    for lab, entries in recorded.items():
-        stages = [stage for prop in find_lab(lab).properties for stage in prop.data.get("stages", ())]
-        known = {*stage_names(find_lab(lab)), *chain.from_iterable(FORMER_STAGES.get(lab, {}).values())}
-        assert set(entries) <= known, "If a stage was replaced, add its key to ds101/labs/replays/former_stages.py."
-        for name, entry in entries.items():
-            assert f" {name}: " in entry["line"] if stages else entry["line"].startswith(f"{name} ")
 
 
+@pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parents[1].name} {path.stem}")
+def test_every_recorded_stage_is_still_known(path):
+    lab, entries = find_lab(path.stem), json.loads(path.read_bytes())
+    stages = [stage for prop in lab.properties for stage in prop.data.get("stages", ())]
+    known = {*stage_names(lab), *chain.from_iterable(FORMER_STAGES.get(lab.name, {}).values())}
+    assert set(entries) <= known, "If a stage was replaced, add its key to ds101/labs/replays/former_stages.py."
+    for name, entry in entries.items():
+        assert f" {name}: " in entry["line"] if stages else entry["line"].startswith(f"{name} ")
+
+
+@pytest.mark.in_make_test(f"{NEWEST} lab05", f"{NEWEST} lab09")
+@pytest.mark.in_ci("lab05", "lab06", "lab09", "lab10", "lab12", f"{NEWEST} lab01", "adversary")
+@pytest.mark.sample(10)
 @pytest.mark.cluster
 @for_each_line(real=False)
 def test_a_line_still_gives_its_verdict(path, entry):
@@ -58,6 +67,8 @@ def test_a_line_still_gives_its_verdict(path, entry):
     assert finding.verdict.name == entry["verdict"], finding.headline
 
 
+@pytest.mark.in_ci("lab05", f"{NEWEST} lab12")
+@pytest.mark.sample(3)
 @pytest.mark.extended
 @pytest.mark.cluster
 @for_each_line(real=True)

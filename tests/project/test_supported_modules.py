@@ -6,11 +6,8 @@ from importlib import import_module
 
 import pytest
 from paths import ROOT
+from supported_modules import SUPPORTED, exists, is_supported
 
-PAGE = (ROOT / "docs/api.md").read_text(encoding="utf-8")
-# An entry is a table row or a list item that begins with one or more module names.
-ENTRIES = re.findall(r"^[|-] ((?:`[\w.*]+`(?:, )?)+)", PAGE, re.MULTILINE)
-SUPPORTED = [module for entry in ENTRIES for module in re.findall(r"`(.+?)`", entry)]
 SOURCES = (
     "course/source/*.md",
     "solutions/*.py",
@@ -25,20 +22,6 @@ SOURCES = (
 PROJECT_MODULE = r"(?:ds101|autograder)(?:\.\w+)*"
 PLAIN_IMPORT = re.compile(rf"\bimport ({PROJECT_MODULE})")
 FROM_IMPORT = re.compile(rf"\bfrom ({PROJECT_MODULE}) import (\([^)]*\)|[\w, ]+)")
-
-
-def is_supported(module: str) -> bool:
-    patterns = (re.escape(name).replace("NN", r"\d\d").replace(r"\*", r"\w+") for name in SUPPORTED)
-    return any(re.fullmatch(pattern, module) for pattern in patterns)
-
-
-def exists(module: str) -> bool:
-    """Return whether a module has a source file."""
-    path = module.replace(".", "/").replace("NN", "[0-9][0-9]")
-    if not path.islower():  # On macOS and Windows, the class `Trace` would match trace.py.
-        return False
-    files = [*ROOT.glob(f"{path}.py"), *ROOT.glob(f"{path}/__init__.py")]
-    return bool(files)
 
 
 def imported_modules(text: str) -> Iterator[str]:

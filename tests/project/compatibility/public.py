@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+import ast
 import enum
 import importlib
 import inspect
-import pkgutil
 import re
 from collections.abc import Iterator
 from contextlib import suppress
@@ -13,25 +13,49 @@ from pathlib import Path
 from typing import Any
 
 import typer
+from paths import ROOT
+from supported_modules import SUPPORTED, is_supported, modules_matching
 
-import ds101
-
-DOCUMENTS = (
-    "*.md", "docs/**/*.md", "autograder/README.md", "nbgrader_config.py", "course/source/*.md", "solutions/*.py",
-)  # fmt: skip
+DOCUMENTS = ("*.md", "docs/**/*.md", "autograder/README.md", "course/source/*.md", "solutions/*.py")
 MENTION = re.compile(r"from ((?:ds101|autograder)[\w.]*) import (\([^)]*\)|.*)|\b((?:ds101|autograder)(?:\.\w+)+)")
 
 
 def public_names(root: Path) -> set[str]:
-    """Return `module:name` for every name that is in an `__all__` or appears in the docs, chapters or labs."""
+    """Return `module:name` for every name that `docs/api.md` supports."""
     names = set()
-    for module in ("ds101", *(info.name for info in pkgutil.walk_packages(ds101.__path__, "ds101."))):
-        names |= {f"{module}:{name}" for name in getattr(importlib.import_module(module), "__all__", ())}
+    for pattern, description in SUPPORTED.items():
+        for module in modules_matching(pattern):
+            is_restricted = description.startswith(": only ")
+            offered = re.findall(r"`(\w+)`", description) if is_restricted else _offered_names(module)
+            names |= {f"{module}:{name}" for name in offered}
     for path in (path for pattern in DOCUMENTS for path in root.glob(pattern)):
-        for module, imported, dotted in MENTION.findall(path.read_text(encoding="utf-8")):
-            listed = re.findall(r"\w+", re.sub("#.*| as .*", "", imported))
-            names |= {":".join(dotted.rsplit(".", 1))} if dotted else {f"{module}:{name}" for name in listed}
+        names |= {name for name in _mentioned_names(path) if is_supported(name.partition(":")[0])}
+    names.update(_mentioned_names(root / "nbgrader_config.py"))
     return {name for name in names if _exists(name)}
+
+
+def _offered_names(module_name: str) -> list[str]:
+    """Return a module's `__all__`, or else the public names that it defines itself."""
+    module = importlib.import_module(module_name)
+    if hasattr(module, "__all__"):
+        return list(module.__all__)
+    names = []
+    for statement in ast.parse(inspect.getsource(module)).body:
+        match statement:
+            case ast.FunctionDef(name) | ast.ClassDef(name) | ast.AnnAssign(ast.Name(name)):
+                names.append(name)
+            case ast.Assign(targets):
+                names += [node.id for target in targets for node in ast.walk(target) if isinstance(node, ast.Name)]
+    return [name for name in names if not name.startswith("_")]
+
+
+def _mentioned_names(path: Path) -> Iterator[str]:
+    """Yield `module:name` for each name that a file imports from the project, or spells out with its module."""
+    for module, imported, dotted in MENTION.findall(path.read_text(encoding="utf-8")):
+        if dotted:
+            yield ":".join(dotted.rsplit(".", 1))
+        else:
+            yield from (f"{module}:{name}" for name in re.findall(r"\w+", re.sub(r"#.*| as \w+", "", imported)))
 
 
 def _exists(name: str) -> bool:
@@ -90,7 +114,16 @@ def commands() -> dict[str, str]:
 
     # `ds101 maelstrom` only forwards its arguments to the parser of its one subcommand.
     subcommands = typer.main.get_command(app).commands | {"maelstrom test": typer.main.get_command(parser)}
-    return {name: " ".join(_options(command.params)) for name, command in sorted(subcommands.items())}
+    options = {name: " ".join(_options(command.params)) for name, command in sorted(subcommands.items())}
+    return options | {"autograder.mutants": " ".join(_options_of_mutants_command())}
+
+
+def _options_of_mutants_command() -> Iterator[str]:
+    """Yield the options of `python -m autograder.mutants`, whose parser exists only while the command runs."""
+    for node in ast.walk(ast.parse((ROOT / "autograder/mutants/__main__.py").read_text(encoding="utf-8"))):
+        match node:
+            case ast.Call(ast.Attribute(attr="add_argument"), arguments):
+                yield from (argument.value for argument in arguments if argument.value.startswith("-"))
 
 
 def _options(params: list[Any]) -> Iterator[str]:

@@ -1,18 +1,11 @@
 """Record a release's API and samples of its stored data, for `tests/project/test_compatibility.py`.
 
-Run this once in a checkout of the release, on Linux with bubblewrap, with a new folder as its argument:
+`make record` runs this file as a step of every release. It needs Linux, bubblewrap and Chromium. The record is a new
+folder next to this file, which is named after the data format and the release, as in `format1-1.0.0`. It is the
+baseline for all later versions, so it is never written again.
 
-    PYTHONPATH=$PWD:$PWD/tests/support python tests/project/compatibility/record.py FOLDER
-
-If the release has an older version of this script, first copy this folder's Python files over those in the checkout.
-
-Put the folder next to this file, and name it after the data format and the release, as in `format1-0.9.0`. It must
-already contain buggy solutions, named `labNN.py`, which can be copied from the previous release's folder. A line
-`# Breaks: TITLE` in such a file limits its checks to that property.
-
-`format1` was recorded at commit 2867a8f, `format1-0.9.0` at version 0.9.0 (commit 821083b), and `format1-0.18.0` at
-version 0.18.0 (commit 9fe5769), which still writes format 1. They are the baselines for later versions, so never record
-them again.
+Some samples come from a buggy solution of each lab, `labNN.py`, in which a line `# Breaks: TITLE` names the property
+to check. These files are copied from the previous record, or made from a mutant if the lab is new.
 """
 
 from __future__ import annotations
@@ -29,20 +22,30 @@ import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import closing, suppress
 from dataclasses import asdict
+from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
+from lab_digests import is_release
+from packaging.version import Version
 from paths import ROOT
+from requirements import CHROMIUM_NAMES
 
-from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, on
+from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, __version__, on
 from ds101.labs import judge
 from ds101.labs.checking.saved_counterexamples import FOLDER as SAVED_FOLDER
+from ds101.labs.checks_version import VERSIONS
 from ds101.labs.loading.submission import parts_in
 from tests.project.compatibility.public import commands, describe, public_names
-from tests.project.compatibility.stage_lines import record_stages
+from tests.project.compatibility.stage_lines import buggy_solution, record_stages
 
+RECORDS = ROOT / "tests/project/compatibility"
+FORMAT = 1  # docs/compatibility.md lists the formats of the stored data.
 SOLVED = "lab05-logical-clocks"
-SAVING_LABS = ("lab01", "lab02", "lab06", "lab09")  # Together, they save test cases, interleavings and trials.
+# Together, these labs save test cases, interleavings, trials and an adversary's scripts.
+SAVING_LABS = ("lab01", "lab02", "lab06", "lab09", "lab14")
+WRITTEN_QUESTION = "reflection-telephone"
+GRADER, GRADERS_POINTS, GRADERS_COMMENT = "Łucja", 1.5, '- Name the "second" case; x ≤ y'
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
 
 
@@ -89,13 +92,34 @@ def run(world: Any) -> Trace:
     return world.trace
 
 
+def records() -> dict[Version, Path]:
+    """Return the folder of each recorded release, starting with the oldest. The first folder has no version."""
+    folders = {Version(path.name.partition("-")[2] or "0.1.0"): path for path in RECORDS.glob("format*")}
+    return dict(sorted(folders.items()))
+
+
+def buggy_solutions(folder: Path) -> None:
+    """Save a buggy solution of each lab."""
+    *_, previous = records().values()
+    for lab in VERSIONS:
+        path = previous / f"{lab}.py"
+        source = path.read_text(encoding="utf-8") if path.exists() else buggy_solution(lab)
+        (folder / path.name).write_text(source, encoding="utf-8")
+
+
 def broken_by(solution: Path) -> str:
     """Return the title of the property that a buggy solution names, or an empty string."""
     return "".join(re.findall(r"^# Breaks: (.*)", solution.read_text(encoding="utf-8"), re.M))
 
 
+def digest_of_run(trace: Trace) -> str:
+    """Return a digest of what happened where and when, which does not depend on how a report words or abridges it."""
+    events = [(event.kind, f"{event.at:.9f}", event.node, event.dst) for event in trace]
+    return sha256(json.dumps(events).encode()).hexdigest()[:16]
+
+
 def replays(folder: Path) -> Iterator[dict[str, Any]]:
-    """Yield the replay lines from the reports on the buggy solutions, with their steps if those are reproducible."""
+    """Yield the replay lines from the reports on the buggy solutions, with their runs if those are reproducible."""
     for path in sorted(folder.glob("lab*.py")):
         parts = parts_in(path, path.stem)
         for runtime in ("orders", "simulation"):
@@ -104,8 +128,9 @@ def replays(folder: Path) -> Iterator[dict[str, Any]]:
                 if finding.steps and finding.replay:
                     replayed = judge(path.stem, *parts, replay=finding.replay).findings[title]
                     if replayed.steps == finding.steps:
-                        verdict = finding.verdict.name
-                        yield {"lab": path.stem, "line": finding.replay, "verdict": verdict, "steps": finding.steps}
+                        entry = {"lab": path.stem, "line": finding.replay, "verdict": finding.verdict.name}
+                        run = {"run": digest_of_run(replayed.trace)} if replayed.trace else {"steps": finding.steps}
+                        yield entry | run
 
 
 def gradebook(folder: Path) -> None:
@@ -168,7 +193,7 @@ def solved_notebook(folder: Path) -> None:
     released, source = (nbformat.read(ROOT / top / SOLVED / f"{SOLVED}.ipynb", 4) for top in ("labs", "solutions"))
     roles = [cell.metadata.nbgrader for cell in source.cells if "nbgrader" in cell.metadata]
     tasks = {role.grade_id for role in roles if role.solution and not role.grade}
-    nbformat.write(solved(released, source, tasks), folder / f"{SOLVED}.ipynb")
+    nbformat.write(solved(released, source, {*tasks, WRITTEN_QUESTION}), folder / f"{SOLVED}.ipynb")
 
 
 def saved_counterexamples(folder: Path) -> None:
@@ -199,11 +224,31 @@ def course_folder(folder: Path) -> None:
             (submission / "timestamp.txt").write_text("2026-01-03 11:00:00 UTC")
         run_module(course, "ds101", "grade", "lab05")
         run_module(course, "ds101", "export", "--output", "marks.csv")
+        page = Path(temporary, "answers.html")
+        run_module(course, "ds101", "answers", "lab05", "--question", WRITTEN_QUESTION, "--output", page)
+        graders_file(page, folder / "graders-file.csv")
         run_module(course, "ds101", "copy", "01", "--deck")
         run_module(course, "ds101", "new-lab", "ticket-office")
         # An archive is needed because the course's own .gitignore would keep most of its files out of git.
         with tarfile.open(folder / "course.tar.xz", "w:xz") as archive:
             archive.add(course, "course", filter=_archived)
+
+
+def graders_file(address: Path, target: Path) -> None:
+    """Grade the first answer on a grading page, and save the page's CSV file."""
+    from playwright.sync_api import sync_playwright
+
+    executable = next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=executable) as browser:
+        page = browser.new_page()
+        page.goto(address.as_uri())
+        page.keyboard.type(f"{GRADER}\n{GRADERS_POINTS}")
+        page.keyboard.press("Tab")
+        page.keyboard.insert_text(GRADERS_COMMENT)
+        page.keyboard.press("Enter")
+        with page.expect_download() as download:
+            page.keyboard.press("Control+s")
+        download.value.save_as(target)
 
 
 def _archived(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
@@ -216,11 +261,16 @@ def _archived(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
     return member
 
 
-def main(folder: Path) -> None:
+def record(folder: Path) -> None:
+    """Write all samples to an empty folder."""
+    from autograder.grading.settings import SETTINGS
+
     def save(name: str, lines: Iterable[str]) -> None:
         (folder / name).write_text("\n".join(lines) + "\n", encoding="utf-8")
 
-    save("names.txt", describe(public_names(Path.cwd())))
+    buggy_solutions(folder)
+    save("names.txt", describe(public_names(ROOT)))
+    save("settings.txt", SETTINGS)
     save("commands.json", [json.dumps(commands(), indent=1)])
     by_line = {saved["line"]: saved for saved in replays(folder)}  # lab01 finds the same lines in every runtime.
     save("replays.json", [json.dumps(list(by_line.values()), indent=1, ensure_ascii=False)])
@@ -236,5 +286,18 @@ def main(folder: Path) -> None:
     record_stages(folder)
 
 
+def main() -> None:
+    """Record this version, unless it is not a release or already has a record."""
+    if not is_release(__version__):
+        sys.exit(f"Only a release can be recorded, but the version is {__version__}. Remove its suffix first.")
+    if existing := records().get(Version(__version__)):
+        sys.exit(f"Release {__version__} is already recorded in {existing.relative_to(ROOT)}.")
+    target = RECORDS / f"format{FORMAT}-{__version__}"
+    with tempfile.TemporaryDirectory() as temporary:  # A failure must not leave an incomplete record.
+        record(Path(temporary))
+        shutil.copytree(temporary, target, ignore=shutil.ignore_patterns("__pycache__"))
+    print(f"Recorded release {__version__} in {target.relative_to(ROOT)}.")
+
+
 if __name__ == "__main__":
-    main(Path(sys.argv[1]).resolve())
+    main()

@@ -23,6 +23,7 @@ from autograder.mutants.counterexamples import load_cases, property_of_line, sol
 from ds101 import Message, explore
 from ds101.checks.result import CheckResult
 from ds101.labs import judge
+from ds101.labs.any_design import accepting_any_design
 from ds101.labs.checking.checker import Checker
 from ds101.labs.replays.outcome import ReplayOutcome, outcome_of
 from ds101.labs.specification import Effort, Lab, Property, find_lab
@@ -32,6 +33,7 @@ from ds101.trials import Trial
 from ds101.verdict import Verdict
 
 TRIALS_TO_CHOOSE_FROM, TRIALS_PER_MUTANT, STATES_PER_MUTANT = 20, 2, 2_000
+MUTANTS_PER_STAGE = 2  # Trying all of them would take many minutes.
 MESSAGES_IN_SCHEDULE = 3
 CELL = re.compile(r"^# %%([^\n]*)\n(.*?)(?=^# %%|\Z)", re.MULTILINE | re.DOTALL)
 SLOW_RULES = (HANDLER_RETURNS, NO_FLOOD, BOUNDED_TRAFFIC)  # A run that breaks one of these takes seconds to replay.
@@ -63,9 +65,7 @@ def _stages_of(prop: Property) -> dict[str, Any]:
 
 def replay(lab: str, source: str, edits: Mapping[str, str], line: str) -> CheckResult:
     """Replay a line with a solution, after applying a mutant's edits to it."""
-    for old, new in edits.items():
-        source = source.replace(old, new)
-    (finding,) = judge(lab, *parts_of(lab, source, lab), replay=line).findings.values()
+    (finding,) = judge(lab, *parts_of(lab, _edited(source, edits), lab), replay=line).findings.values()
     return finding
 
 
@@ -78,6 +78,24 @@ def solution_code(lab: Lab) -> str:
         if re.search(rf"^(class|def) {lab.parts[-1]}\b", code, re.MULTILINE):
             break
     return "\n\n\n".join(filter(None, pieces)) + "\n"
+
+
+def buggy_solution(lab: str) -> str:
+    """Return the reference solution with the bug of its first listed mutant, and a line that names the property."""
+    source = solution_code(find_lab(lab))
+    mutant = next(mutant for mutant in mutants_of(lab) if mutant.breaks and _applies_to(mutant, source))
+    return f"# Breaks: {min(mutant.breaks)}\n{_edited(source, mutant.edits)}"
+
+
+def _applies_to(mutant: Mutant, source: str) -> bool:
+    """Return whether a mutant edits only the recorded code, which is a part of the reference solution."""
+    return mutant.design == REFERENCE and all(source.count(old) == 1 for old in mutant.edits)
+
+
+def _edited(source: str, edits: Mapping[str, str]) -> str:
+    for old, new in edits.items():
+        source = source.replace(old, new)
+    return source
 
 
 def _definitions(code: str) -> str:
@@ -94,11 +112,9 @@ def _entry(lab: Lab, source: str, candidates: Iterator[Candidate]) -> dict[str, 
     """Return the first candidate that its mutant fails or the reference passes, or else an inconclusive one."""
     inconclusive = []
     for line, mutant in candidates:
-        if mutant and mutant.design != REFERENCE:  # Only the reference solution is recorded.
+        if mutant and not _applies_to(mutant, source):
             continue
         edits = mutant.edits if mutant else {}
-        if any(source.count(old) != 1 for old in edits):  # The mutant edits a cell that is not recorded.
-            continue
         finding = replay(lab.name, source, edits, line)
         entry = {"line": line, "verdict": finding.verdict.name, "edits": edits}
         if finding.verdict is (Verdict.BROKEN if mutant else Verdict.HOLDS) and finding.rule not in SLOW_RULES:
@@ -132,26 +148,32 @@ def _stored_failures(lab: Lab, properties: Sequence[Property], prefix: str) -> I
 
 
 def _new_failures(lab: Lab, properties: Sequence[Property], stage: Any) -> Iterator[Candidate]:
-    """Check each listed mutant with a small part of one stage, and yield the lines in the reports."""
+    """Check a few listed mutants with a small part of one stage, and yield the lines in the reports."""
     if stage.kind == "orders":
         short = replace(stage, states=STATES_PER_MUTANT)
     else:
         trials = _shortest_trials(stage)[:TRIALS_PER_MUTANT]
         short = replace(stage, trials=lambda random, size: iter(trials))
     restricted = [replace(prop, data={**prop.data, "stages": (short,)}) for prop in properties]
-    for mutant in mutants_of(lab.name):
-        if asked := tuple(prop for prop in restricted if prop.title in mutant.breaks):
-            *_, (report, _) = Checker(lab, solution(lab.name, mutant.name), asked, Effort()).reports()
-            yield from ((finding.replay, mutant) for finding in report.findings.values() if finding.steps)
+    titles = {prop.title for prop in properties}
+    mutants = [mutant for mutant in mutants_of(lab.name) if mutant.design == REFERENCE and titles & mutant.breaks]
+    for mutant in mutants[:MUTANTS_PER_STAGE]:
+        asked = tuple(prop for prop in restricted if prop.title in mutant.breaks)
+        *_, (report, _) = Checker(lab, solution(lab.name, mutant.name), asked, Effort()).reports()
+        yield from ((finding.replay, mutant) for finding in report.findings.values() if finding.steps)
 
 
 def _passing_runs(lab: Lab, stage: Any) -> Iterator[str]:
     """Yield runs of a stage, as the part of a replay line that follows the stage's key."""
     if stage.kind != "orders":
         runtime = "real" if stage.kind == "processes" else "day"
-        yield from (f"{runtime} {trial.line()}" for trial in _shortest_trials(stage))
+        for trial in _shortest_trials(stage):
+            if trial.script is not None:  # An adversary chooses its steps during the first run.
+                with accepting_any_design():
+                    stage.run(nodes_for(stage, solution(lab.name, REFERENCE)), trial)
+            yield f"{runtime} {trial.line()}"
         return
-    nodes = nodes_for(stage, solution(lab.name, "reference"))
+    nodes = nodes_for(stage, solution(lab.name, REFERENCE))
     # The model checker reports a schedule only for a violation, so this invariant fails after a few steps.
     invariants = {"few messages": lambda view: len(list(view.sent(Message))) < MESSAGES_IN_SCHEDULE}
     found = explore(nodes, stage.n, clients=stage.clients, invariants=invariants, **stage.options)
@@ -160,4 +182,4 @@ def _passing_runs(lab: Lab, stage: Any) -> Iterator[str]:
 
 def _shortest_trials(stage: Any) -> list[Trial]:
     trials = islice(stage.trials(Random(f"1 {stage.name}"), 1), TRIALS_TO_CHOOSE_FROM)
-    return sorted(trials, key=lambda trial: len(trial.line()))
+    return sorted(trials, key=lambda trial: len(trial.line()) if trial.script is None else 0)
