@@ -26,6 +26,7 @@ from autograder.mutants.aims import aimed_stages, reaches
 from autograder.mutants.counterexample_search import regenerate
 from autograder.mutants.false_positives import SOAK, false_positives
 from autograder.mutants.replay_lines import problems_with_report
+from autograder.mutants.rules import rules_of
 from autograder.mutants.runner import Outcome, Task, run_in_workers, worker_pool
 from autograder.mutants.score import MIN_CAUGHT, UNSCORED_LABS, scores, seeded_sample
 from ds101.errors import Ds101Error
@@ -141,7 +142,8 @@ def store_counterexamples(lab_names: list[str], *, keep: bool) -> int:
         for lab, missing in zip(lab_names, pool.map(partial(regenerate, keep=keep), lab_names), strict=True):
             if missing:
                 is_complete = False
-                print(f"{lab}: no mutant breaks these rules. Add one to the lab's targeted.py.", *missing, sep="\n  ")
+                rules = map(rules_of(lab).with_location, missing)
+                print(f"{lab}: no mutant breaks these rules. Add one to the lab's targeted.py.", *rules, sep="\n  ")
             else:
                 print(f"{lab}: every rule has a counterexample.", flush=True)
     return 0 if is_complete else 1

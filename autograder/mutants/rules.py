@@ -1,10 +1,11 @@
 """The rules of a lab's properties, which are read from the source code of its checks.
 
-There are two kinds of rule, and neither is named after a line number:
+There are two kinds of rule. Neither is named after a line number or a message, so both can be moved and reworded:
 
 - A *site* is a statement that reports a violation. It calls `broken` or one of the library's checks, passes a message
   to a function that does, or yields or returns a description of the violation. Several properties may share
-  a site. Its name is that of its function, followed by the beginning of its message.
+  a site. Its name is that of its function, followed by the constants of the requirements that it names, or else by
+  the word "violation". Sites that would have the same name are numbered.
 - A *clause* belongs to one property. It is the property's check as a whole, or something that the check or its
   `model_check` option names in order to use certain sites: a function, a member of the enumeration `Rule`, or a flag
   set to True.
@@ -30,7 +31,8 @@ from ds101.checks.result import Check
 from ds101.labs.specification import Property, find_lab
 
 MODEL_CHECKER = "model checker"
-MAX_MESSAGE = 70  # The number of characters of a site's message that its name includes.
+MAX_MESSAGE = 70  # The number of characters of a site's message that its former name includes.
+REQUIREMENT_CLASSES = ("Requirement", "Rule", "RuledOut")
 
 
 @dataclass(frozen=True)
@@ -40,10 +42,12 @@ class Site:
     Attributes:
         name: The name of the rule.
         flags: The variables that must be true for the statement to run, as in `if is_linearizable:`.
+        former_name: The name in release 1.0.0, which ends with the message. An instructor's lab may still use it.
     """
 
     name: str
     flags: frozenset[str]
+    former_name: str
 
 
 @dataclass(frozen=True)
@@ -65,6 +69,13 @@ class Rules:
         """The names of all rules."""
         return (*self.clauses, *dict.fromkeys(site.name for site in self.sites.values()))
 
+    def with_location(self, name: str) -> str:
+        """Return the name of a rule, followed by its file and line if it is a site."""
+        for (file, line), site in self.sites.items():
+            if site.name == name:
+                return f"{name}, in {Path(file).relative_to(self.folder).as_posix()}, line {line}"
+        return name
+
 
 def clause(*names: str) -> str:
     """Return the name of a clause, given the property's title and what its check names."""
@@ -76,7 +87,9 @@ def rules_of(lab: str) -> Rules:
     """Find the rules of a lab."""
     properties = find_lab(lab).properties
     folder = Path(inspect.getfile(importlib.import_module(f"ds101.labs.{lab}"))).parent
-    functions = [function for path in sorted(folder.rglob("*.py")) for function in _functions_in(path)]
+    modules = {path: ast.parse(path.read_text(encoding="utf-8")) for path in sorted(folder.rglob("*.py"))}
+    functions = [function for path, module in modules.items() for function in _functions_in(path, module)]
+    requirements = {name for module in modules.values() for name in _requirements_in(module)}
     reporters = _reporters(functions, frozenset({"broken", *_library_checks(lab)}))
     retried = _retried(functions, reporters)
     sites: dict[tuple[str, int], Site] = {}
@@ -86,9 +99,9 @@ def rules_of(lab: str) -> Rules:
         for statement, earlier, flags in _statements(function.tree.body, frozenset()):
             is_description = function.describes_violation(statement)
             if is_description or not own_reporters.isdisjoint(map(_name, _calls(statement))):
-                name = f"{function.name}: {_message(statement, earlier)}"
-                seen[name] += 1
-                site = Site(name if seen[name] == 1 else f"{name} ({seen[name]})", flags)
+                name = f"{function.name}: {_named_requirements(statement, requirements) or 'violation'}"
+                former_name = f"{function.name}: {_message(statement, earlier)}"
+                site = Site(_numbered(name, seen), flags, _numbered(former_name, seen))
                 lines = range(statement.lineno, (statement.end_lineno or statement.lineno) + 1)
                 sites |= {(function.file, line): site for line in lines}
                 selectable |= flags
@@ -129,10 +142,29 @@ class _Function:
         return False
 
 
-def _functions_in(path: Path) -> Iterator[_Function]:
+def _numbered(name: str, seen: Counter[str]) -> str:
+    """Count an occurrence of a name, and add its number to the name unless it is the first."""
+    seen[name] += 1
+    return name if seen[name] == 1 else f"{name} ({seen[name]})"
+
+
+def _requirements_in(module: ast.Module) -> Iterator[str]:
+    """Yield the names of the constants that are requirements, including the members of an enumeration."""
+    for node in ast.walk(module):
+        match node:
+            case ast.Assign([ast.Name(name)], ast.Call() as call) if _name(call) in REQUIREMENT_CLASSES:
+                yield name
+
+
+def _named_requirements(statement: ast.stmt, requirements: set[str]) -> str:
+    """Return the requirements that a statement names, in alphabetical order."""
+    return ", ".join(sorted(requirements.intersection(map(_name, ast.walk(statement)))))
+
+
+def _functions_in(path: Path, module: ast.Module) -> Iterator[_Function]:
     if path.parent.name == "scenarios" or path.name in ("given.py", "pictures.py"):
         return
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+    for node in ast.walk(module):
         if isinstance(node, ast.FunctionDef):
             yield _Function(str(path), node.name, ast.unparse(node.returns) if node.returns else "", node)
 

@@ -80,7 +80,7 @@ def checks_of(lab: str, sources: Sources) -> Checks:
         "trials": digests[lab].get(str(VERSIONS[lab])),
         "scripts": _digest_of_scripts(lab, sources[OPPONENT]),
         "seeds": _seeds_for_grading(lab),
-        "rules": len(rules_of(lab).names),  # The name of a rule contains its message, which may be reworded.
+        "rules": len(rules_of(lab).names),  # The name of a rule may change when its code is refactored.
         "points": {prop.title: prop.points for prop in find_lab(lab).properties},
     }
 

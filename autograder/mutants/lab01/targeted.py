@@ -145,7 +145,7 @@ TARGETED = [
 ]
 
 UNREACHABLE = {
-    "_check_stream: Decoding ended before the last piece of the stream.": (
+    "_check_stream: CALLS_RETURN (2)": (
         "An exception in feed is reported as a wrong result. Only a forged reply of the worker can be too short."
     ),
 }

@@ -1,13 +1,16 @@
 """Rules are found in the source of a lab, a disabled one is noticed, and its counterexample can be regenerated."""
 
+import re
 from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
 
 import msgspec
 import pytest
 
-from autograder.mutants import counterexample_search, counterexamples, listed
+from autograder.mutants import counterexample_search, counterexamples, labs, listed
 from autograder.mutants.counterexample_search import regenerate
-from autograder.mutants.counterexamples import load_cases, missing_rules, problems_with, save_cases
+from autograder.mutants.counterexamples import load_cases, missing_rules, problems_with, save_cases, unreachable_rules
 from autograder.mutants.rules import rules_of
 from ds101.checks.result import holds
 from ds101.labs.lab09.properties import task3_state_transfer
@@ -26,12 +29,12 @@ def change_property(monkeypatch, lab, title, **changes):
 @pytest.mark.parametrize(
     ("lab", "rule"),
     [
-        pytest.param("lab11", "add_wins: {} lists {}, which no client added.", id="a call of broken"),
-        pytest.param("lab10", "linearizability: linearizable/Register()", id="a check of the library"),
-        pytest.param("lab02", "_send: {}, which has a different number.", id="a call of a monitor's alias"),
-        pytest.param("lab09", "missed_deadlines: The backup did not call ready() {}.", id="a yielded sentence"),
-        pytest.param("lab08", "_movement: Shard {} moved from {} to {} when {}.", id="a returned sentence"),
-        pytest.param("lab01", "_check_expiry: {} raised TimeoutError only after {} s.", id="a recurring delay"),
+        pytest.param("lab11", "add_wins: ONLY_ADDED_ITEMS", id="a call of broken"),
+        pytest.param("lab10", "linearizability: violation", id="a check of the library"),
+        pytest.param("lab02", "_send: SAME_NUMBER", id="a call of a monitor's alias"),
+        pytest.param("lab09", "missed_deadlines: BECOMES_READY", id="a yielded sentence"),
+        pytest.param("lab08", "_movement: FEWEST_MOVES", id="a returned sentence"),
+        pytest.param("lab01", "_check_expiry: violation", id="a recurring delay"),
         pytest.param("lab09", "linearizability across views > lost_writes", id="a condition"),
         pytest.param("lab09", "linearizability across views > is_linearizable", id="a flag"),
         pytest.param("lab13", "a leader counts > Rule.REDIRECT", id="a member of Rule"),
@@ -40,6 +43,37 @@ def change_property(monkeypatch, lab, title, **changes):
 )
 def test_each_way_of_reporting_a_violation_is_a_rule(lab, rule):
     assert rule in rules_of(lab).names
+
+
+@pytest.mark.in_make_test("lab09")
+@pytest.mark.slow
+@pytest.mark.parametrize("lab", labs())
+def test_rewording_every_message_changes_no_name_of_a_rule(lab, monkeypatch):
+    before, read_text = rules_of(lab), Path.read_text
+
+    def reword(path, **options):
+        # The first word of a string is replaced if a lowercase word follows it, which excludes the code itself.
+        return re.sub(r'(?<![\w"])(f?")(?:[A-Z][a-z]*|\{\w+\}) (?=[a-z])', r"\1Reworded ", read_text(path, **options))
+
+    monkeypatch.setattr(Path, "read_text", reword)
+    after = rules_of.__wrapped__(lab)
+    assert after.sites != before.sites, "The former names should have changed with the messages."
+    assert after.names == before.names
+
+
+def test_a_list_of_unreachable_rules_may_use_the_names_of_release_1_0_0(monkeypatch):
+    site = next(site for site in rules_of("lab11").sites.values() if site.name == "add_wins: ONLY_ADDED_ITEMS")
+    assert re.fullmatch(r"add_wins: .* .*", site.former_name)
+    monkeypatch.setattr(counterexamples, "_targeted", lambda _: SimpleNamespace(UNREACHABLE={site.former_name: "why"}))
+    assert unreachable_rules("lab11") == {site.name: "why"}
+
+
+def test_a_site_is_listed_with_its_file_and_line():
+    rules = rules_of("lab09")
+    listing = rules.with_location("missed_deadlines: BECOMES_READY")
+    file, line = re.fullmatch(r"missed_deadlines: BECOMES_READY, in (.+), line (\d+)", listing).groups()
+    assert rules.sites[str(Path(rules.folder, file)), int(line)].name == "missed_deadlines: BECOMES_READY"
+    assert rules.with_location("durability") == "durability"
 
 
 def test_a_property_that_always_holds_is_noticed(monkeypatch):
@@ -83,9 +117,10 @@ def test_a_rule_that_the_reference_solution_breaks_is_noticed(monkeypatch):
     assert problem.startswith("The reference solution breaks 'little talk'")
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_regenerating_keeps_the_cases_that_work_and_replaces_the_others(monkeypatch, tmp_path):
-    outdated = case_for("lab11", "add_wins: {} lists {}, which no client added.")
+    outdated = case_for("lab11", "add_wins: ONLY_ADDED_ITEMS")
     working = [case for case in load_cases("lab11") if case != outdated]
     monkeypatch.setattr(counterexamples, "_path_of", lambda _: tmp_path / "counterexamples.json")
     save_cases("lab11", [*working, msgspec.structs.replace(outdated, mutant="a mutant that has been removed")])
