@@ -6,6 +6,7 @@ Pages keep their paths from the repository, so the same relative links work in b
 
 from __future__ import annotations
 
+import gc
 import re
 import shutil
 import sys
@@ -43,6 +44,7 @@ DOWNLOAD_NOTE = b"""
 labs. Unpack it, and run `python3 start.py` in its folder, or `py start.py` on Windows.
 ```
 """
+GC_THRESHOLD = 100_000  # Sphinx keeps most of its objects until the end, so frequent collections free little.
 RELATIVE_LINK = re.compile(r"(?<!!)\[([^\[\]]+)\]\(([^():#\s]+)(?:#[^)]*)?\)")
 
 
@@ -136,6 +138,7 @@ def _api_toctree() -> str:
 
 def build(target: Path) -> int:
     """Build the site and return Sphinx's exit status. Warnings count as errors."""
+    gc.set_threshold(GC_THRESHOLD)
     source = target.with_name(f"{target.name}-source")
     write_assets(target / "_static")
     gather(source)

@@ -150,6 +150,7 @@ def test_every_exercise_has_expected_outputs_and_wrong_answers():
     assert [name for name, cases in EXPECTED.items() if len(cases.get("wrong", ())) < MIN_WRONG_ANSWERS] == []
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize("name", EXPECTED)
 def test_the_answer_passes_the_check_and_the_skeleton_does_not(name):
@@ -158,6 +159,7 @@ def test_the_answer_passes_the_check_and_the_skeleton_does_not(name):
         assert re.search(EXPECTED[name][expected], output, re.M), output
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("right"))
 def test_another_right_answer_is_accepted(name, description):
@@ -165,6 +167,7 @@ def test_another_right_answer_is_accepted(name, description):
     assert re.search(APPROVAL, output, re.M), output
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("wrong"))
 def test_a_wrong_answer_is_rejected(name, description):
@@ -173,6 +176,7 @@ def test_a_wrong_answer_is_rejected(name, description):
     assert not re.search(APPROVAL, output, re.M), output
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("chapter", "rule"), REFUTATIONS)
 def test_a_search_refutes_the_wrong_rule(chapter, rule):

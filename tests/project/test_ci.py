@@ -50,6 +50,7 @@ def test_the_tests_can_be_collected_without_unix_only_modules():
     assert collected.returncode == 0, collected.stdout[-5000:]
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 def test_the_library_can_be_imported_without_unix_only_modules():
     imported = run_python("-c", IMPORT_THE_LIBRARY)

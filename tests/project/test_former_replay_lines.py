@@ -24,6 +24,7 @@ def test_each_property_recognizes_its_former_stages(lab):
             assert str(ReplayLine.parse(find_lab(lab).property(title), line)) == line
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", FORMER_STAGES)
 def test_the_reference_solution_passes_a_replay_of_each_former_stage(lab, count):

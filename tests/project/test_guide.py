@@ -15,6 +15,7 @@ def test_the_examples_in_the_guide_pass_as_doctests():
     assert attempted > 15
 
 
+@pytest.mark.extended
 def test_the_examples_of_randomized_testing_pass_as_doctests():
     failed, attempted = doctest.testfile(str(ROOT / "docs/trials.md"), module_relative=False, encoding="utf-8")
     assert failed == 0

@@ -38,6 +38,7 @@ def test_a_release_marks_the_versions_of_its_checks_as_released():
         assert json.loads(RELEASED.read_text(encoding="utf-8")) == VERSIONS, "Run `make versions`."
 
 
+@pytest.mark.in_ci("3.11", "3.15")
 @pytest.mark.extended
 @pytest.mark.subprocess
 @pytest.mark.parametrize("version", ["3.11", "3.12", "3.13", "3.14", "3.15"])

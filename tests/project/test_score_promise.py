@@ -24,6 +24,7 @@ def test_no_trial_rule_or_property_has_been_added_and_the_points_are_the_same():
     assert list(broken_promises(RECORD)) == [], HINT
 
 
+@pytest.mark.in_ci("lab01", "lab05")
 @pytest.mark.extended
 @pytest.mark.parametrize("lab", RECORD["labs"])
 def test_no_recorded_score_has_fallen(lab):

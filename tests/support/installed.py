@@ -19,6 +19,7 @@ import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import metadata
+from importlib.util import cache_from_source
 from pathlib import Path
 
 import pytest
@@ -79,10 +80,24 @@ class Environment:
 
     def pip_install(self, *arguments: str | Path, check: bool = True) -> subprocess.CompletedProcess[str]:
         options = ["--no-index", "--no-build-isolation", "--no-cache-dir", "--disable-pip-version-check"]
+        options += ["--no-compile"]
         options += ["--user"] if self.kind == "user" else []
         variables = {"PIP_BREAK_SYSTEM_PACKAGES": "1"}  # Debian's Python refuses even --user without this.
         variables["_PIP_USE_IMPORTLIB_METADATA"] = "0"  # With the default, older pips resolve several times slower.
-        return self.run("python", "-m", "pip", "install", *options, *arguments, check=check, env=variables)
+        result = self.run("python", "-m", "pip", "install", *options, *arguments, check=check, env=variables)
+        self.copy_bytecode()
+        return result
+
+    def copy_bytecode(self) -> None:
+        """Give the installed modules the checkout's bytecode, which is much faster than letting pip compile them."""
+        for module in (path for name in ("ds101", "autograder") for path in (self.site_packages / name).rglob("*.py")):
+            original = ROOT / module.relative_to(self.site_packages)
+            bytecode, target = (Path(cache_from_source(str(path))) for path in (original, module))
+            if original.is_file() and bytecode.is_file() and original.read_bytes() == module.read_bytes():
+                times = original.stat()  # Bytecode is valid only for a source with the same modification time.
+                os.utime(module, ns=(times.st_atime_ns, times.st_mtime_ns))
+                target.parent.mkdir(exist_ok=True)
+                shutil.copyfile(bytecode, target)
 
 
 @pytest.fixture(scope="session")

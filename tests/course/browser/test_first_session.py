@@ -10,6 +10,7 @@ from paths import ROOT
 from playwright.sync_api import Page, expect
 from survivors import LONG_TIMEOUT, wait_until
 
+from ds101.labs.lab00.properties import NOT_OVERFULL
 from ds101.widgets import quiz
 
 pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
@@ -45,7 +46,7 @@ def test_the_rule_the_hint_and_the_code_of_the_first_lead_fit_on_one_screen(addr
     executed_lines = page.locator(".ds101-player mark")
     executed_lines.first.wait_for()
     page.locator(".jp-CodeCell").nth(1).evaluate("cell => cell.scrollIntoView({block: 'start'})")
-    rule = page.get_by_text("The door admits no more visitors")
+    rule = page.get_by_text(NOT_OVERFULL.statement)
     for part in rule, page.locator(".ds101-hint"), *executed_lines.all():
         expect(part).to_be_in_viewport(ratio=0.99)
     expect(page.locator(".ds101-report table")).to_be_hidden()

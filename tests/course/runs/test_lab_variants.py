@@ -10,7 +10,7 @@ pytestmark = [pytest.mark.soak, pytest.mark.notebook]
 @pytest.mark.parametrize("lab", WITH_TASKS)
 def test_each_check_passes_once_its_task_is_filled_in(lab, tmp_path):
     task_count = len(checks_of(released(lab)))
-    last = task_count if lab in WITH_HIDDEN_TESTS else task_count - 1  # test_solved_labs_*.py has the other runs.
+    last = task_count if lab in WITH_HIDDEN_TESTS else task_count - 1  # test_solved_labs.py has the other runs.
     for tasks in range(1, last + 1):
         check_points(lab, tmp_path, tasks=tasks, hidden_tests=False)
 

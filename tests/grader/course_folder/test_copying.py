@@ -71,6 +71,7 @@ def saved(root: Path) -> dict[str, str]:
     return {path.name: path.read_text("utf-8") for path in root.glob("backups/**/*.*")}
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("name", "text", "companion", "next_command"),
     [
@@ -166,6 +167,7 @@ def test_an_edited_working_copy_is_reported_after_each_change_of_its_original(ro
         ds101("copy lab01 --reviewed")
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_a_copied_lab_is_rebuilt_and_deleting_it_restores_the_built_in_one(root):
     ds101("copy lab01")
@@ -184,6 +186,7 @@ def test_a_copied_lab_is_rebuilt_and_deleting_it_restores_the_built_in_one(root)
     assert "Wrote " + LAB in ds101("copy lab01")
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_a_copied_chapter_is_rebuilt_and_deleting_it_restores_the_built_in_one(root):
     ds101("copy 07")
@@ -205,6 +208,7 @@ def test_a_copied_chapter_is_rebuilt_and_deleting_it_restores_the_built_in_one(r
     assert saved(root) == {Path(CHAPTER_NOTEBOOK).name: by_hand, "07.toml": quiz}
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_an_own_chapter_gets_its_header_from_the_course_map_and_its_deck_from_slides(root):
     ds101("copy map")
@@ -225,6 +229,7 @@ def test_an_own_chapter_gets_its_header_from_the_course_map_and_its_deck_from_sl
     assert "12321" in (root / "build/slides/16-ours.html").read_text("utf-8")
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_copied_deck_takes_the_place_of_the_built_in_one(root):
     page = root / "build/slides/07-the-cap-theorem.html"

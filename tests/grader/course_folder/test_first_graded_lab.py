@@ -12,6 +12,7 @@ from paths import ROOT
 
 from autograder.grading.assignments.release import leaks
 from autograder.mutants import mutant_named
+from ds101 import __version__
 from ds101.labs.specification import find_lab
 
 SCREEN_LINES = 30
@@ -25,7 +26,7 @@ INSTRUCTORS_FILES = {
     "nbgrader_config.py",
 }
 # Without an index, pip fails if a command makes it look up a name. pip reads the second variable as "build isolation".
-OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_CACHE_DIR": "1"}
+OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_CACHE_DIR": "1", "PIP_COMPILE": "0"}
 
 
 def section(page, heading):
@@ -54,6 +55,7 @@ def install(environment, source, url, folder):
         commands = scripts(section("docs/instructors/installing.md", "Install from wheels"))
         run(environment, "".join(commands), folder / "clone")
         environment.run("rm", "-rf", folder / "clone")
+    environment.copy_bytecode()
 
 
 def snapshot(folder):
@@ -83,6 +85,20 @@ def test_the_first_graded_lab_fits_on_one_screen():
     assert commands == ["init", "doctor", "release", "collect", "grade", "feedback", "export"]
 
 
+@pytest.mark.extended
+@pytest.mark.needs("git")
+def test_the_guide_builds_and_installs_the_same_wheels_that_the_other_tests_use(git_url, wheels, tmp_path):
+    environment = create_environment("venv", tmp_path / "python")
+    install(environment, "wheels", git_url, tmp_path)
+    for wheel in wheels:
+        with ZipFile(wheel) as archive:
+            names = [name for name in archive.namelist() if ".dist-info/" not in name]
+            for name in names:
+                assert (environment.site_packages / name).read_bytes() == archive.read(name), name
+    assert environment.run("ds101", "--version").stdout == f"ds101 {__version__}\n"
+
+
+@pytest.mark.in_ci("git")
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.sandbox

@@ -16,6 +16,7 @@ TRACKED = [
 ]
 
 
+@pytest.mark.extended
 @pytest.mark.needs("git")
 def test_git_sees_no_grades_or_built_in_solutions_in_a_used_course(tmp_path):
     root = tmp_path / "course"

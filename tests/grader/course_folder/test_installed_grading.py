@@ -39,6 +39,7 @@ def encode(message):
 """
 
 
+@pytest.mark.in_ci("venv", "user")
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(installed, kind, tmp_path):
     environment, course = installed(kind), tmp_path / "course"

@@ -71,7 +71,7 @@ def test_an_upgrade_with_pip_is_reported_and_changes_no_file_or_grade(wheels, se
     ds101(root, "export", "--output", tmp_path / "before.csv")
     before = files_in(root)
 
-    environment.pip_install("--no-compile", "--no-deps", *second_release)
+    environment.pip_install("--no-deps", *second_release)
     report = environment.run("sh", "-c", "ds101 export > ../after.csv", cwd=root).stdout
     assert f"upgraded from {__version__} to 90.0.0" in report
     assert f"Changed checks:\n  lab01: from version {CHECKS} to version {CHECKS + 1}\nStale grades:" in report
@@ -83,7 +83,7 @@ def test_an_upgrade_with_pip_is_reported_and_changes_no_file_or_grade(wheels, se
     changed = {name for name in before.keys() | after.keys() if before.get(name) != after.get(name)}
     assert changed == {"ds101-course.json", f".ds101-last-used-{os.getuid()}.json"}
 
-    environment.pip_install("--no-compile", "--no-deps", wheels[0])
+    environment.pip_install("--no-deps", wheels[0])
     for command in (["ds101", "grade", "lab01"], ["nbgrader", "autograde", "lab01-framing"]):
         refused = environment.run(*command, cwd=root, check=False)
         assert refused.returncode == 1

@@ -77,6 +77,7 @@ def test_the_files_of_the_instructors_lab_are_moved_out_of_a_clone():
     assert is_supplied(Path("solutions/lab14_notes.md"))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("system", ["", "canvas"])
 def test_a_lab_that_was_never_assigned_gives_nobody_a_zero(tmp_path, system):
     course = course_with(tmp_path)

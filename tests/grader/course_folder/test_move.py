@@ -56,6 +56,7 @@ def dump(gradebook: Path) -> list[str]:
         return list(database.iterdump())
 
 
+@pytest.mark.extended
 def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
     old = make_course(clone := tmp_path / "clone")
     add_supplied_files(clone)
@@ -87,6 +88,7 @@ def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
     assert "No grades are stale." in ds101(new.root, "status").stdout
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     "release", sorted(ROOT.glob("tests/project/compatibility/format*")), ids=lambda path: path.name
 )

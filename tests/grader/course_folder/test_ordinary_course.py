@@ -127,6 +127,7 @@ def late_submission(home):
     return home
 
 
+@pytest.mark.extended
 @pytest.mark.filterwarnings("ignore:Object of type:sqlalchemy.exc.SAWarning")  # from nbgrader's add_submission
 @pytest.mark.sandbox
 @pytest.mark.notebook

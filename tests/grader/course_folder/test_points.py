@@ -121,6 +121,7 @@ def test_an_id_that_two_notebooks_use_needs_the_name_of_the_notebook(course):
     assert all_overrides(configured(course, {"ps2": {"b/test": 2}}))["ps2"].cells == {("b", "test"): 2}
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_changing_the_setting_makes_grades_stale_and_changes_the_rubric(course):
     submit(course, "ada")
@@ -145,6 +146,7 @@ def test_an_inconclusive_property_holds_the_grade_only_if_it_is_worth_points():
     assert grade_from_report(question, report).points is None
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 def test_grade_and_export_use_the_points(bubblewrap, course, monkeypatch):
     class Workers:

@@ -25,6 +25,7 @@ def pool(name, size):
     return draw_exam("Exam", "brute force", [kind for kind in TYPES if kind.name == name], numbered_students(size))
 
 
+@pytest.mark.in_make_test("lamport-clock", "linearizability", "paxos-value", "quorums")
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", TYPES, ids=lambda kind: kind.name)
 def test_the_key_agrees_with_brute_force_and_no_answer_dominates(kind, count):
@@ -46,6 +47,7 @@ def test_the_key_agrees_with_brute_force_and_no_answer_dominates(kind, count):
         assert distinct >= 0.9 * len(students)
 
 
+@pytest.mark.extended
 def test_the_sequences_in_worked_answers_are_valid(count):
     kinds = [kind for kind in TYPES if kind.name in ("linearizability", "possible-reads")]
     checked = 0
@@ -60,6 +62,7 @@ def test_the_sequences_in_worked_answers_are_valid(count):
     assert checked >= 20
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("edition", "digest"), [(1, "e4f8554a30c29b36"), (2, "48a1b191988a1d36"), (3, "6ac2d89f3c978bf0")]
 )
@@ -69,6 +72,7 @@ def test_a_seed_gives_the_same_exam_on_every_python(edition, digest):
     assert sha256(repr(list(exam.variants.values())).encode()).hexdigest()[:16] == digest
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", [1, 2])
 def test_the_key_of_an_earlier_edition_agrees_with_brute_force(edition, count):

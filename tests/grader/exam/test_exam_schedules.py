@@ -34,6 +34,7 @@ def test_only_the_third_edition_has_the_question():
     assert [edition for edition, kinds in EDITIONS.items() if NAME in (kind.name for kind in kinds)] == [3]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("protocol", PROTOCOLS, ids=lambda protocol: "-".join(protocol.nodes))
 def test_only_the_marked_bugs_break_a_protocol(protocol):
     correct, *buggy = (Program(protocol, code) for code in protocol.versions())

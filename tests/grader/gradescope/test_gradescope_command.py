@@ -41,6 +41,7 @@ def test_the_archive_is_not_written_into_a_bundle_of_any_name(bundle: str, names
         gradescope("ps1", Path(bundle, subfolder, "autograder.zip"))
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("folder", [".", "dist", "dist/gradescope"])
 def test_a_setting_that_is_not_applied_gets_a_warning(folder: str, capsys: pytest.CaptureFixture[str]) -> None:

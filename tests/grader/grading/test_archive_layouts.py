@@ -145,6 +145,7 @@ def test_blackboard_file_names_round_trip(title: str, user: str, moment: datetim
     assert parse_attempt(name) == (f"{title}_{user}", time, file)
 
 
+@pytest.mark.extended
 @given(st.lists(st.text() | st.sampled_from(["Name: E (eve)", "Files:", "\tOriginal filename: x\n\tFilename: y", ""])))
 def test_a_comment_cannot_change_a_receipt(lines: list[str]) -> None:
     date = "Monday, 12 October 2026 18:34:13 o'clock GMT"

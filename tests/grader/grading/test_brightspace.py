@@ -118,6 +118,7 @@ def test_the_grade_file_has_the_keys_and_the_column_of_the_gradebook(course: Cou
     assert enroll(course, "\n".join(lines)) == ["5 students, 0 new."]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("key", ["OrgDefinedId", "ORGDEFINEDID", "Username"])
 def test_either_key_is_enough_and_keeps_namesakes_in_two_sections_apart(course: Course, key: str) -> None:
     header = f"{key},Last Name,First Name,End-of-Line Indicator\n"

@@ -58,6 +58,7 @@ def warnings_in(output: str) -> list[str]:
     return [line for line in output.splitlines() if line.startswith("Warning")]
 
 
+@pytest.mark.extended
 def test_a_released_notebook_records_the_version() -> None:
     files = release_labs(ROOT, {LAB: as_text(_convert(Source(ROOT / "solutions/lab01_framing.py")))})
     assert notebook_version(files[LAB][f"{LAB}.ipynb"]) == VERSIONS["lab01"]

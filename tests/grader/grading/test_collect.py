@@ -37,6 +37,7 @@ def zipped(files: dict[str, bytes]) -> bytes:
     return content.getvalue()
 
 
+@pytest.mark.extended
 def test_a_canvas_resubmission_replaces_the_first_upload(course: Course) -> None:
     first, second = {f"voglida_5001_70001_{NOTEBOOK}": 1}, {f"voglida_5001_70002_{LAB}-1.ipynb": 4}
     collect_files(course, first)
@@ -199,6 +200,7 @@ def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course
     assert column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"] == "2"
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("command", "lab"), [("grade", LAB), ("feedback", "lab01"), ("export", "lab01"), ("export", "")]
 )

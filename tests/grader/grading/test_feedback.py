@@ -120,6 +120,7 @@ def test_an_unwritable_output_file_is_reported(course: Course, monkeypatch: pyte
         commands.export("lab01", Path("missing/marks.csv"))
 
 
+@pytest.mark.extended
 def test_feedback_shows_reports_and_refusal_reasons_but_not_hidden_tests(course: Course) -> None:
     out = Console(width=200, record=True, file=io.StringIO())
     assert feedback(course, "lab01", out)
@@ -133,6 +134,7 @@ def test_feedback_shows_reports_and_refusal_reasons_but_not_hidden_tests(course:
     assert "ada" in out.export_text()
 
 
+@pytest.mark.extended
 def test_feedback_warns_that_some_grades_are_not_final(course: Course) -> None:
     with Gradebook(course.db_url) as book:
         book.find_grade("reflection-limit", LAB, LAB, "ada").needs_manual_grade = True

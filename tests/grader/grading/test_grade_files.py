@@ -40,6 +40,7 @@ def blackboard(date: str) -> dict[str, int | bytes]:
     return {f"{prefix}_{NOTEBOOK}": 4, f"{prefix}.txt": f"Name: Ida Vogl (ida)\nDate Submitted: {date}\n\n".encode()}
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("system", "table", "file", "title"),
     [

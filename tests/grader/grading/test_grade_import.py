@@ -39,6 +39,7 @@ def grade_file(course: Course, name: str, *rows: str) -> Path:
     return path
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_shares_are_anonymous_equal_and_unchanged_by_a_late_submission(tmp_path: Path) -> None:
     course = make_course(tmp_path)
@@ -95,6 +96,7 @@ def test_an_answer_is_shown_even_if_the_instructor_typed_it_into_the_released_no
     assert page_rows(course) == before
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_a_grader_can_correct_their_own_grades_but_not_those_of_others(tmp_path: Path) -> None:
     course = graded_course(tmp_path, {"ada": "One", "bob": "Two", "cyd": "Three"})
@@ -129,6 +131,7 @@ def test_a_grader_can_correct_their_own_grades_but_not_those_of_others(tmp_path:
     assert [(row.grader, row.points) for row in log if row.student == "ada"] == [("Ann", 1), ("ann", 2), ("Ben", 0)]
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_a_row_survives_a_regrade_but_not_a_changed_answer(tmp_path: Path) -> None:
     course = graded_course(tmp_path, {"ada": "One", "bob": "Two"})
@@ -141,6 +144,7 @@ def test_a_row_survives_a_regrade_but_not_a_changed_answer(tmp_path: Path) -> No
     assert (stored(course, "ada"), stored(course, "bob")) == ((1, None, False), (None, None, True))
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_a_group_is_graded_once_and_its_existing_feedback_is_updated(tmp_path: Path) -> None:
     course = make_course(tmp_path)

@@ -171,6 +171,7 @@ def test_outputs_do_not_count_toward_the_size_limit(course: Course, source: Sour
     assert is_complete(submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook}))
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
 def test_a_missing_package_affects_only_the_tasks_that_use_it(course: Course, source: Source) -> None:

@@ -56,6 +56,7 @@ def put(course: Course, student: str, score: int) -> None:
     path.write_bytes(work(score))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("steps", ["students collect grade", "collect grade students collect students"])
 def test_a_canvas_class_gets_an_importable_file_with_the_right_grades(course: Course, steps: str) -> None:
     for step in steps.split():
@@ -73,6 +74,7 @@ def test_a_canvas_class_gets_an_importable_file_with_the_right_grades(course: Co
     assert "4 already graded" in grade(course)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("steps", ["gradebook worksheet collect grade", "collect grade gradebook worksheet"])
 def test_a_moodle_class_gets_importable_files_with_the_right_grades(course: Course, steps: str) -> None:
     (course.root / "deadlines.csv").write_text("lab,due,tz,percent_per_day\nlab01,2026-10-12 23:59,Asia/Tokyo,10\n")

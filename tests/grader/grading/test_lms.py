@@ -131,6 +131,7 @@ def test_a_single_question_can_be_regraded(course: Course) -> None:
         run(course, force=True, questions=("encode",))
 
 
+@pytest.mark.extended
 def test_feedback_is_released_only_to_students_who_used_the_exchange(course: Course, tmp_path: Path) -> None:
     exchange = tmp_path / "exchange"
     exchange.mkdir()

@@ -165,6 +165,7 @@ def test_lost_points_are_held_only_if_the_solution_depends_on_a_cell_that_failed
     assert [grade.points for grade in reviewed] == [None if held else 1.0, 4.0]
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.usefixtures("bubblewrap")
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ It runs on four submissions: a perfect one, a half-finished one, an unchanged on
 arrives through the exchange.
 """
 
+import ast
 import csv
 import json
 import os
@@ -30,6 +31,7 @@ from paths import ROOT
 from traitlets.config import PyFileConfigLoader
 
 from autograder.mutants import mutant_named, reference_source
+from ds101.labs import judge
 from ds101.labs.lab01.properties.task2_decoder import RETURNS_ALL_FRAMES
 from ds101.labs.specification import find_lab
 
@@ -165,9 +167,12 @@ def test_a_buggy_submission_loses_only_the_points_of_the_properties_that_it_viol
 def test_the_feedback_on_a_bug_has_a_counterexample_a_replay_line_and_a_hint(course: Course) -> None:
     text = course.feedback("wrong")
     assert RETURNS_ALL_FRAMES.statement.replace("`", "") in " ".join(text.replace("`", "").split())
-    assert re.search(r"complete with piece 1 of 1, and feed (did not return it|returned 1)\.", text)
-    assert "← should be" in text
-    assert "Replay: check('lab01', Decoder, replay='joined frames {" in text
+    line = re.search(r"Replay: check\('lab01', Decoder, replay=('joined frames \{.*?\}')\)", text)[1]
+    (replayed,) = judge("lab01", *MUTANT.parts(), replay=ast.literal_eval(line)).findings.values()
+    assert replayed.rule == RETURNS_ALL_FRAMES
+    assert replayed.steps
+    for expected in (replayed.headline, *replayed.steps):
+        assert " ".join(expected.split()) in text
     assert f"Hint: {RETURNS_ALL_FRAMES.hint}" in text
     assert "Traceback (most recent call last)" not in text
 

@@ -46,6 +46,7 @@ def test_identical_solutions_of_short_tasks_are_not_flagged() -> None:
     assert not list(find_copies({"ada": tasks}, {"reference": tasks}, []))
 
 
+@pytest.mark.extended
 def test_the_report_lists_copies_and_the_feedback_names_the_tasks(tmp_path: Path) -> None:
     course = make_course(tmp_path / "course")
     source = nbformat.read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)

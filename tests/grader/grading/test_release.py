@@ -48,6 +48,7 @@ def test_the_bundle_has_the_student_files_and_none_of_the_instructors(released: 
     assert labs == {path.name for path in (ROOT / "labs").iterdir()}
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_a_lab_can_be_submitted_from_the_bundle_with_nbgrader(released: Path, tmp_path: Path) -> None:
     copy, exchange = tmp_path / "ds101", tmp_path / "exchange"
@@ -144,6 +145,7 @@ def test_a_stray_file_is_not_released(tmp_path: Path) -> None:
     assert not {name for name in bundle(clone) if "solution.txt" in name or "mine" in name}
 
 
+@pytest.mark.extended
 def test_the_same_content_gives_the_same_bytes(released: Path, tmp_path: Path) -> None:
     _, second = release(ROOT, tmp_path / "ds101")
     assert second.read_bytes() == released.with_name("ds101.zip").read_bytes()
@@ -164,6 +166,7 @@ def test_the_folder_and_the_zip_file_have_the_same_content(released: Path) -> No
     }
 
 
+@pytest.mark.extended
 def test_a_folder_with_other_files_is_not_overwritten(tmp_path: Path) -> None:
     (tmp_path / "thesis.txt").write_text("mine")
     with pytest.raises(CourseError, match=r"already contains other files\. Choose an empty folder"):

@@ -214,6 +214,7 @@ class SandboxWorkers:
         return ((prepared, execute(prepared.job)) for prepared in jobs)
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
 def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root, request):

@@ -50,6 +50,7 @@ def program(seed: int, lines: int = 40, variable: str = "x") -> str:
     )
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("copies", "size"), [(10, 15), (15, 15), (2, 2), (4, 5), (2, 100), (300, 500)])
 def test_edited_copies_form_one_group_no_matter_how_many_there_are(copies: int, size: int) -> None:
     skeleton = program(-1)
@@ -89,6 +90,7 @@ def test_student_text_is_rendered_faithfully(typed: str, shown: str) -> None:
     assert as_shown(typed) == shown
 
 
+@pytest.mark.extended
 def test_pages_show_complete_answers_and_tolerate_damaged_submissions(tmp_path: Path) -> None:
     course = make_course(tmp_path / "course")
     notebook = released()

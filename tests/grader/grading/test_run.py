@@ -92,6 +92,7 @@ def _assert_rerun_does_nothing(course: Course, summary: str) -> None:
     assert (scores(course), recorded(course), calls(course)) == before
 
 
+@pytest.mark.extended
 def test_a_submission_that_hangs_times_out_without_affecting_the_others(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -243,6 +244,7 @@ def test_a_submission_that_nbgrader_removed_from_the_gradebook_is_regraded(cours
     assert (scores(course), recorded(course)) == (before, grades)
 
 
+@pytest.mark.extended
 def test_a_regrade_reuses_the_recorded_seeds_and_shows_what_it_would_change(course: Course) -> None:
     submit(course, "ada")
     submit(course, "bob")
@@ -308,6 +310,7 @@ def test_the_results_have_no_broken_words_at_any_terminal_width(course: Course) 
             assert [word for word in words if word not in output.getvalue()] == [], width
 
 
+@pytest.mark.extended
 def test_the_list_of_feedback_pages_is_not_truncated_in_a_narrow_terminal(course: Course) -> None:
     submit(course, "ada.lovelace")
     run(course)
@@ -387,6 +390,7 @@ def test_a_missing_database_driver_is_reported_with_the_install_command(course: 
         run(course)
 
 
+@pytest.mark.extended
 def test_settings_are_read_from_my_course_py(course: Course) -> None:
     (course.root / "my_course.py").write_text(
         "c = get_config()\nc.Ds101.workers = 7\nc.Ds101.isolation = 'container'\n"

@@ -105,6 +105,7 @@ def backdate(attempt: Path, time: str = EARLY) -> None:
     attempt.rename(attempt.with_name(f"{attempt.name.partition('+')[0]}+{LAB}+{time}"))
 
 
+@pytest.mark.extended
 def test_forged_times_are_held_until_the_instructor_settles_them(course: Course) -> None:
     edited, replaced, linked = (send(course, student, work(1)) for student in ("edited", "replaced", "linked"))
     send(course, "hidden", work(1))
@@ -146,6 +147,7 @@ def form_group(course: Course, lab: str = "") -> None:
     import_groups(course, course.root / "groups.csv", lab)
 
 
+@pytest.mark.extended
 def test_identical_work_in_the_exchange_keeps_its_time_and_its_review(course: Course) -> None:
     enroll(course, CLASS)
     form_group(course)
@@ -176,6 +178,7 @@ def test_a_late_file_that_does_not_count_as_work_is_not_collected_with_the_earli
         assert b"Code that the notebook runs" not in contents
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("is_graded_first", [False, True])
 def test_a_member_who_gets_the_groups_earlier_time_is_graded_without_their_late_files(
     course: Course, is_graded_first: bool
@@ -250,6 +253,7 @@ def set_deadline(course: Course, extensions: str = "") -> None:
     )
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("layout", [blackboard, brightspace, gradescope, canvas, folder])
 def test_identical_work_in_a_later_archive_changes_nothing(
     course: Course, layout: Callable[[int, bytes], dict[str, bytes]]
@@ -306,6 +310,7 @@ def test_a_folder_that_was_saved_again_or_graded_by_an_earlier_release_keeps_its
     assert recorded(course)["old"].digest != digest
 
 
+@pytest.mark.extended
 def test_an_extension_names_a_student_as_a_groups_file_does_or_holds_the_penalties(course: Course) -> None:
     enroll(course, CLASS)
     for student, day in (("ida", 13), ("ben1", 13), ("ben2", 12)):

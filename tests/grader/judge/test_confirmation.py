@@ -66,6 +66,7 @@ def edited(lab: str, edits: dict[str, str]) -> tuple[Any, ...]:
     return parts_of(lab, source, "edited")
 
 
+@pytest.mark.in_ci("lab05", "lab09", "lab13")
 @pytest.mark.extended
 @pytest.mark.sample(0)  # `test_verdicts.py` samples single mutants, whereas this test would grade all mutants of a lab.
 @pytest.mark.timeout(7200)
@@ -84,6 +85,7 @@ def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], i
     assert confirmed
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     "bug",
     [

@@ -55,6 +55,7 @@ def test_a_sandbox_reports_the_kind_of_an_exception(pool, action, kind):
             assert (result.rule, result.evidence.kind) == (NO_EXCEPTION, kind)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("action", "points"),
     [

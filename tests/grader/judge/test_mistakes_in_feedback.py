@@ -12,6 +12,7 @@ from ds101.labs.checking.export_solution import MIME, serialize_solution
 pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     "mistake",
     [edits.no_decorator, edits.returned_message, edits.frequent_sleep, edits.keyboard_input, edits.redefined_message],

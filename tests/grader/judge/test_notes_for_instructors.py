@@ -20,6 +20,7 @@ def graded(lab, parts, name, points):
     return judge_question(Question("check", lab, (name,), points, 1, 1), solution, Limits())
 
 
+@pytest.mark.extended
 def test_a_missed_aim_is_noted_and_costs_nothing():
     with aiming(lambda _: False):
         grade = graded(LAB, reference(LAB), PART, 4)
@@ -35,4 +36,4 @@ def test_a_ruled_out_technique_is_noted_and_explained_once():
     grade = graded("lab04", technique.parts(), "Retrying", 10)
     assert (grade.points, grade.reason) == (2, "")
     for strings in ([grade.text], [grade.html], grade.notes, dict(grade.explanations).values()):
-        assert "".join(strings).count("rules out full jitter") == 1
+        assert "".join(strings).count(technique.rule) == 1

@@ -30,6 +30,7 @@ def exported_reference(lab):
     return notebook, questions
 
 
+@pytest.mark.in_make_test("lab05")
 @pytest.mark.parametrize("lab", labs())
 def test_the_reference_solution_loses_no_point_in_a_few_trials_of_each_property(in_judge_process, lab):
     notebook, questions = exported_reference(lab)

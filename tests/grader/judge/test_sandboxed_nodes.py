@@ -68,6 +68,7 @@ def test_a_sandboxed_simulation_produces_an_identical_trace(pool: Any, count: Ca
         assert trace_with_faults(inside, seed).text() == trace_with_faults(raft, seed).text()
 
 
+@pytest.mark.extended
 def test_the_trace_is_identical_when_nodes_share_sandboxes(pool: Any) -> None:
     store = reference("lab13")[2]
     assert trace_with_faults(pool("lab13", store)["Store"], 1, n=12).text() == trace_with_faults(store, 1, n=12).text()
@@ -83,6 +84,7 @@ def test_nodes_may_have_any_names(pool: Any) -> None:
     assert trace_of(pool("lab13", store)["Store"]) == trace_of(store)
 
 
+@pytest.mark.extended
 def test_the_adversary_makes_the_same_decisions_against_sandboxed_nodes(pool: Any) -> None:
     def lines(parts: Any) -> Iterator[str]:
         for trial in islice(COMPACT_ADVERSARY.trials(Random(1), 1), 10):
@@ -212,6 +214,7 @@ def test_start_can_also_be_an_event_handler(pool: Any) -> None:
     assert run_scenario(pool("lab12", Metronome)["Metronome"]) == run_scenario(Metronome)
 
 
+@pytest.mark.extended
 def test_exploring_sandboxed_nodes_finds_the_same_number_of_states(pool: Any) -> None:
     raft = reference("lab12")[2]
     local = explore(raft, 3, timers=2, states=3_000)

@@ -40,6 +40,7 @@ def test_subclasses_of_dict_and_str_are_accepted_as_return_values(pool: Any) -> 
     assert parts["VectorClock"]("n1", ("n1", "n2")).tick() == {"n1": 1, "n2": 0}
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("clock", CLOCKS)
 def test_an_object_may_use_any_representation(pool: Any, clock: type, monkeypatch: pytest.MonkeyPatch) -> None:
     # A few trials are enough to show that the state survives the trip to the sandbox and back.

@@ -31,6 +31,7 @@ def modules_for(lab: str, encoded_parts: str) -> tuple[int, list[str]]:
     return int(loaded), later
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("lab", labs())
 def test_a_sandbox_preloads_what_solutions_need_and_little_else(lab: str) -> None:
     parts = {part.__name__: part for part in reference(lab)}

@@ -103,6 +103,7 @@ def points_from_each_path(cells, folder, hash_seed):
     return in_notebook, int(report.split()[1]), grade.points
 
 
+@pytest.mark.in_ci("1")
 @pytest.mark.extended
 @pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_FEATURES))
 def test_a_generated_program_has_the_same_traces_and_states_on_each_path(position, tmp_path, count):
@@ -118,7 +119,7 @@ def test_a_generated_program_has_the_same_traces_and_states_on_each_path(positio
         assert not evasion_check.evasion.difference
 
 
-@pytest.mark.extended
+@pytest.mark.soak  # In CI, `test_the_order_of_a_set_of_strings_costs_no_points` compares the points on each path.
 def test_a_generated_program_gets_full_points_on_each_path(tmp_path, count):
     for seed in range(count(1, 3 * PROGRAMS_FOR_ALL_FEATURES)):
         assert points_from_each_path(program(seed), tmp_path / str(seed), seed + 1) == (STORE_POINTS,) * 3
@@ -236,6 +237,7 @@ class LamportClock:
 """
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("statement", "points"), [("pass", 4), ("self.STEPS['local'] += 1", 0)])
 def test_an_object_inside_a_node_follows_the_same_rules_in_the_judge(statement, points):
     source = ORDERED_CLOCK.replace("        time, events =", f"        {statement}\n        time, events =")

@@ -17,6 +17,7 @@ def test_the_notebook_finds_every_bug_that_grading_finds_with_20_seeds(mutant: M
     assert compare(mutant, grading=Effort(FIRST_SEED, worlds=IN_MEMORY, seeds=SEEDS)) == []
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "name", "title"),
@@ -30,6 +31,7 @@ def test_the_notebook_finds_a_rare_consequence_of_a_storage_bug(lab: str, name: 
     assert report.broken == {title}
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_notebook_check_that_is_too_weak_is_reported_as_a_disagreement() -> None:
     mutant = mutant_named("lab10", "one acknowledgment")  # This bug needs five nodes.
@@ -38,6 +40,7 @@ def test_a_notebook_check_that_is_too_weak_is_reported_as_a_disagreement() -> No
     assert message.startswith("lab10, one acknowledgment: only grading breaks 'linearizability'")
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_grading_may_break_another_property_of_a_task_that_fails_in_the_notebook() -> None:
     mutant, grading = mutant_named("lab12", "ignores logs"), Effort(FIRST_SEED, worlds=SIMULATION)

@@ -16,7 +16,8 @@ def assert_full_points(task: Task) -> None:
     assert not result.open, result.text
 
 
-# The reference solution of every lab is also checked by running its notebook.
+# `test_reference_solutions.py` checks the reference solution of every lab.
+@pytest.mark.in_ci("lab01")
 @pytest.mark.parametrize("lab", ["lab01", "lab05", "lab12"])
 def test_an_alternative_solution_gets_full_points(lab: str) -> None:
     assert_full_points(Task(lab, "alternative 1", seed=8))

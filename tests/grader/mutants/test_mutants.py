@@ -14,6 +14,7 @@ from autograder.mutants.counterexamples import replay, simulated_line, simulated
 from autograder.mutants.runner import Task, report_on, run_in_workers
 from autograder.mutants.score import MIN_CAUGHT, SIMULATION, UNSCORED_LABS, scores, stale, uncaught
 from ds101.draw.failure_summary import SHORT_RUN
+from ds101.labs.lab01.properties.task2_malformed_input import DETECTS_TRUNCATION
 from ds101.labs.specification import find_lab
 from ds101.trials import script
 from ds101.trials.trial import NO_FAULTS
@@ -54,6 +55,8 @@ def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: st
     assert "/ds101/" not in text
 
 
+@pytest.mark.in_make_test("lab06", "lab08", "lab13")
+@pytest.mark.in_ci("lab04", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12", "lab13")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
 def test_a_seeded_search_finds_a_bug_that_needs_a_fault(lab: str) -> None:
@@ -79,7 +82,7 @@ def test_a_seeded_search_finds_a_bug_that_needs_a_broken_connection() -> None:
     mutant = mutant_named("lab01", NEEDS_A_FAULT["lab01"])
     report = report_on(Task("lab01", mutant.name, until=mutant.breaks))
     assert_caught_and_explained(mutant, report.broken, report.text())
-    assert "The stream ended inside a frame" in report.text()
+    assert report.findings[report.explained.title].rule == DETECTS_TRUNCATION
 
 
 @pytest.mark.soak
@@ -111,6 +114,7 @@ def test_each_lab_has_enough_mutants(lab: str) -> None:
     assert len({mutant.name for mutant in mutants}) == len(mutants)
 
 
+@pytest.mark.in_ci("lab01", "lab05", "lab08", "lab12", "lab13")
 @pytest.mark.cluster
 @pytest.mark.extended
 @pytest.mark.sample(0)  # All mutants of one lab can take half an hour, and the share of a sample would vary too much.

@@ -38,6 +38,7 @@ def verdict_of_stage(mutant, stage_name, parts, seed):
     return Verdict.HOLDS if outcome.held else Verdict.INCONCLUSIVE
 
 
+@pytest.mark.in_make_test("lab06")
 @for_each_bug
 def test_the_targeted_trials_find_their_bug_with_several_seeds(lab, name, stage_name, count):
     mutant = mutant_named(lab, name)
@@ -45,6 +46,8 @@ def test_the_targeted_trials_find_their_bug_with_several_seeds(lab, name, stage_
         assert verdict_of_stage(mutant, stage_name, mutant.parts(), seed) is Verdict.BROKEN, seed
 
 
+@pytest.mark.in_make_test("lab06")
+@pytest.mark.in_ci("lab06", "lab12")
 @for_each_bug
 def test_every_correct_solution_passes_the_targeted_trials(lab, name, stage_name, count):
     mutant = mutant_named(lab, name)

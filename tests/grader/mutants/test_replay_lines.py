@@ -26,6 +26,8 @@ from ds101.verdict import Verdict
 LABS = [lab for lab in labs() if is_simulated(lab)]
 
 
+@pytest.mark.in_make_test("lab06")
+@pytest.mark.in_ci("lab06", "lab10", "lab12", "lab13")
 @pytest.mark.slow
 @pytest.mark.sample(1)
 @pytest.mark.timeout(3600)

@@ -26,6 +26,8 @@ def with_tier(solution: TrivialSolution):
     return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
 
 
+@pytest.mark.in_ci("lab02", "lab05", "lab11", "lab12")
+@pytest.mark.in_make_test("lab05", "lab11")
 @pytest.mark.sample(8)
 @pytest.mark.parametrize("solution", [with_tier(solution) for solution in trivial_solutions()])
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:

@@ -161,6 +161,7 @@ def test_the_whole_notebook_has_a_time_limit():
     assert "exceeded the notebook's time limit of 2 s" in executed.notes[0]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("cell", "reason"), [
     ("import os; os._exit(3)", "made it exit with status 3"),
     ("import os; os.kill(os.getpid(), 9)", "made it exit with status 137"),
@@ -175,6 +176,7 @@ def test_a_dead_kernel_is_reported_with_the_cause(cell, reason):
     assert executed.notes == (f"The kernel died in cell 2, which {reason}. The remaining cells were not run.",)
 
 
+@pytest.mark.extended
 @pytest.mark.usefixtures("timer")
 def test_a_timeout_or_an_external_kill_suggests_an_overloaded_machine():
     assert run("import os; os.kill(os.getpid(), 9)").overloaded
@@ -300,6 +302,7 @@ def answer(isolation: Isolation = "bubblewrap") -> str:
     return output_of(run("6 * 7", isolation=isolation), 1)
 
 
+@pytest.mark.extended
 def test_notebooks_can_be_run_from_threads_event_loops_and_processes():
     async def in_a_loop() -> str:
         return answer()

@@ -378,6 +378,7 @@ def test_a_sandbox_outlives_the_thread_that_started_it(bubblewrap, isolation):
         assert programs[0].process.poll() is None
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.parametrize("delay", [0.0, 0.003, 0.006, 0.01, 0.02, 0.2])
 def test_a_sandbox_dies_with_its_parent_no_matter_when_the_parent_is_killed(bubblewrap, count, delay):
@@ -500,6 +501,7 @@ def weakly_isolated(request: pytest.FixtureRequest) -> Callable[..., Outcome]:
     return lambda code, **settings: inside(code, isolation=request.param, **settings)
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 def test_weaker_isolation_still_enforces_limits(weakly_isolated):
     limits = Limits(memory=600 * MEBI, processes=30, file=20 * MEBI)

@@ -46,6 +46,7 @@ def thorough(examples: int) -> Any:
     return settings(max_examples=examples, deadline=None, database=None, suppress_health_check=checks)
 
 
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))

@@ -82,6 +82,7 @@ def outcome_of(text: str, model: str, file: Path, **options: Any) -> str:
     return str(result.verdict.value)
 
 
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.parametrize("model", OPERATIONS)
 def test_the_same_history_gets_the_same_verdict_in_every_format(model: str, count: Count, tmp_path: Path) -> None:

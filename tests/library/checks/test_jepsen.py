@@ -274,6 +274,7 @@ def test_an_exported_history_uses_the_models_operation_names() -> None:
     ]
 
 
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("name", sorted(set(MODELS) - {"map"}))

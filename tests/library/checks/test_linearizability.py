@@ -40,6 +40,7 @@ def thorough(examples: int) -> Any:
     return settings(max_examples=examples, deadline=None, database=None, suppress_health_check=checks)
 
 
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))
@@ -58,6 +59,8 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     assert seen == {True, False}
 
 
+@pytest.mark.in_ci("register", "lock")
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", ["blind", "register", "queue", "lock"])
@@ -108,6 +111,7 @@ class WithoutEffects(Model):
         return self.inner.translate(operation)
 
 
+@pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", sorted(MODELS))

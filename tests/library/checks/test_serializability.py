@@ -199,6 +199,7 @@ def test_a_history_in_which_nothing_committed_is_inconclusive(history: list[Oper
     assert {check_isolation(history, level).verdict for level in LEVELS} == {Verdict.INCONCLUSIVE}
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(("generate", "quick"), [(small_history, 1_000), (blind_writes, 150)])
 def test_every_level_agrees_with_a_brute_force_oracle(generate: Any, quick: int, count: Count) -> None:
@@ -299,6 +300,7 @@ def long_session(size: int) -> list[Operation]:
     return [transaction("ada", [step], 2 * n, 2 * n + 1) for n, step in enumerate(steps)]
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("build", "verdict"),

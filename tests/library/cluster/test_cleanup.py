@@ -55,6 +55,7 @@ sys.stdin.read()
 """
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("victims", [("program",), ("supervisor",), ("program", "supervisor")], ids=" and ".join)
 def test_nothing_survives_when_the_program_or_the_supervisor_is_killed(
     victims: tuple[str, ...], tmp_path: Path, count: Callable[[int, int], int]

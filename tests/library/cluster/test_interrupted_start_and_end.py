@@ -63,6 +63,7 @@ def no_hang():
     signal.signal(signal.SIGALRM, before)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("phase", ["first start", "start", "end"])
 def test_an_interrupt_at_any_moment_is_raised_and_leaves_no_process(phase, count, no_hang):
     moments = random.Random(f"interrupts of the {phase}")

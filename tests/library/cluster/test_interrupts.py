@@ -43,6 +43,7 @@ def run(*, script: str, interrupts: int) -> str:
     return result.stdout
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("size", [10, 3_000], ids=["short", "long"])
 @pytest.mark.parametrize("method", ["send", "call"])
 def test_an_interrupted_send_delivers_its_message_once_or_not_at_all(method, size, count):

@@ -95,6 +95,7 @@ def shut_down(notebook: Notebook) -> None:
     notebook.manager.shutdown_kernel()
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("busy", [False, True], ids=["between cells", "in a cell"])
 @pytest.mark.parametrize("end", [restart, shut_down, kill], ids=lambda end: end.__name__)
 def test_no_process_survives_when_the_kernel_exits(

@@ -64,6 +64,7 @@ def test_a_plain_socket_sends_a_line_and_reads_the_reply_as_a_line(link):
     assert reply["from"] == "n1"
 
 
+@pytest.mark.extended
 @pytest.mark.needs("nc")
 def test_nc_can_talk_to_a_node(world):
     host, port = world.address("n1")

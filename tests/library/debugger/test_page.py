@@ -71,6 +71,7 @@ def test_faults_and_calls_are_stops_between_the_steps():
     ]
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "note_length", "is_cut", "is_shortened"),

@@ -87,6 +87,7 @@ def test_bad_options_are_refused_before_the_check(tmp_path, options, message):
         )
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 def test_the_command_writes_the_debugger_and_enters_pdb_through_a_pipe(tmp_path, monkeypatch):
     def run(*options, keys=""):

@@ -37,6 +37,7 @@ def events(draw: st.DrawFn) -> list[Event]:
     return result
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @settings(max_examples=50, deadline=None)
 @given(events(), st.booleans(), st.sampled_from([None, 1, 5]), st.integers(0, 3))

@@ -207,6 +207,7 @@ def check_violation(case: Case, result: Exploration, is_bad: Predicate) -> None:
         assert is_bad(result.violation.view)
 
 
+@pytest.mark.in_make_test("fifo")
 @pytest.mark.parametrize("budget", DEFAULT_BUDGETS)
 @pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
 def test_states_goals_and_shortest_violations_match_a_naive_search(network, budget, count, monkeypatch):

@@ -126,6 +126,7 @@ def test_a_search_with_a_zero_time_limit_stops_immediately():
     assert result.why == "the time limit of 0 s was reached"
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_memory_is_bounded():
     """Each state holds more data than the last, so the search must stop at its memory limit."""
@@ -154,6 +155,7 @@ print(explore(election.Election, 3, timers=6, crashes=3, states=100_000_000).why
 """
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 @pytest.mark.needs("posix")
 def test_a_search_under_ulimit_returns_a_result_instead_of_crashing():
@@ -171,6 +173,7 @@ def test_invalid_options_are_rejected():
 # Shortest counterexamples after random walks
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_the_search_shortens_a_counterexample_from_a_walk():
     """The space is large enough for walks to run. The search then finds the shortest run within their depth."""
@@ -432,6 +435,7 @@ show(explore(register.ReadsTooFew, 3, invariants=register.no_stale_read, network
 """
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 def test_a_search_gives_the_same_result_under_every_hash_seed():
     outputs = set()

@@ -73,6 +73,8 @@ def test_the_command_fails_if_a_file_misses_a_situation(is_reached, status, tmp_
     assert f"{TRIALS * is_reached} of {TRIALS} trials" in capsys.readouterr().out
 
 
+@pytest.mark.in_make_test("lab06")
+@pytest.mark.in_ci("lab06", "lab08", "lab10", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())
 def test_every_aimed_stage_reaches_its_situation_with_every_correct_solution(lab, count):

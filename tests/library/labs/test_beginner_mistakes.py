@@ -77,6 +77,7 @@ def door(*replacements):
     return source
 
 
+@pytest.mark.in_make_test("lab05")
 @pytest.mark.parametrize(
     ("lab", "mistake"), [(lab, mistake) for lab in TARGETS for mistake in MISTAKES if (lab, mistake) not in HARMLESS]
 )
@@ -90,6 +91,7 @@ def test_a_mistake_gets_its_name_its_line_and_its_remedy(checked, lab, mistake):
     assert edited.line in line
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("lab", "part", "old", "new", "says"),
     [

@@ -101,6 +101,8 @@ def test_code_that_only_resembles_borrowing_is_accepted(way: str) -> None:
     assert not borrowed_by(defined(HONEST[way]), "lab01")
 
 
+@pytest.mark.in_make_test("lab09")
+@pytest.mark.in_ci("lab01", "lab07", "lab09", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())
 def test_no_correct_solution_or_mutant_is_taken_for_borrowed_code(lab: str) -> None:

@@ -244,6 +244,7 @@ def test_a_stuck_handler_is_not_retried_but_can_be_replayed(folder):
     assert saved.last_line([UNIQUE])
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_replay_interrupts_an_infinite_loop():
     assert "infinite loop" in judge("lab97", Looping, replay=SCHEDULE).text()

@@ -94,6 +94,8 @@ def violations(*arguments):
     return (f"{failure.first_line} {failure.headline}" for failure in failures)
 
 
+@pytest.mark.in_make_test("lab05", "lab09", "lab12")
+@pytest.mark.in_ci("lab03", "lab05", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", NODE_LABS)
 def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):

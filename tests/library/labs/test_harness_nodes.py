@@ -8,6 +8,7 @@ from ds101.labs.lab02 import given as tickets
 from ds101.labs.lab04 import Forward, Ping, Pong, Result
 from ds101.labs.specification import Effort, Property
 from ds101.labs.stages import ModelCheckStage, ProcessStage, ProtocolViolationError, SimulationStage, judge_in_stages
+from ds101.labs.stages.crash_results import ALLOWED_MESSAGES, ALLOWED_REPLIES
 from ds101.labs.stages.student_nodes import nodes_by_name
 from ds101.model.messages import Message
 from ds101.trials import Trial
@@ -171,7 +172,7 @@ def test_a_message_with_unusable_values_is_reported_as_the_senders_violation(sta
     assert result.verdict is Verdict.BROKEN
     message = Forward(1, attempt, "")
     assert result.headline.startswith(f"n1 sent {message} to n2, which the lab's protocol does not allow. {rule}")
-    assert result.first_line == "A node sends only messages that the lab's protocol allows."
+    assert result.first_line == ALLOWED_MESSAGES.statement
     assert "crash" not in result.text()
 
 
@@ -199,7 +200,7 @@ def test_a_reply_of_the_wrong_type_breaks_a_rule_of_its_own():
         yield Trial(None, 0, 0.05, {"c1": [Call("n1", tickets.Read("ada"))]})
 
     result = result_of(Asker, SimulationStage("stage", nodes_by_name({"n1": "Asker"}), reading))
-    assert result.first_line == "A reply has one of the types that the lab lists for its request."
+    assert result.first_line == ALLOWED_REPLIES.statement
 
 
 def test_a_lab_that_lists_no_replies_lets_the_student_define_them():

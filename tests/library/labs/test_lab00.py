@@ -29,6 +29,7 @@ def door(tmp_path_factory):
     return load
 
 
+@pytest.mark.extended
 def test_the_repeated_open_is_the_first_lead_and_is_far_from_the_violation(door, count):
     for seed in range(1, 1 + count(1, 20)):
         report = judge("lab00", door(), seed=seed)

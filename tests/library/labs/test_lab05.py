@@ -47,6 +47,7 @@ HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIV
 # The reference solution, and a solution that does nothing
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("world", ["orders", pytest.param("processes", marks=pytest.mark.cluster)])
 def test_the_reference_solution_passes_in_each_runtime(world: str) -> None:
@@ -395,6 +396,7 @@ def test_a_counterexample_has_no_irrelevant_steps() -> None:
     assert re.findall("“(.*)”", text_report) == ["n1.1 sends to n2: time 1", "n2.1 receives n1.1: time 1"]
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_an_infinite_loop_is_reported() -> None:
     class CausalBroadcast(Room):

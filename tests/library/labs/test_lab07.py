@@ -53,6 +53,7 @@ def test_files_can_have_any_name_and_content_and_are_renamed_atomically(tmp_path
     assert any(folder.iterdir()) == in_folder
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 def test_no_property_is_broken_if_writes_are_too_long_for_the_trace() -> None:
     temporary_name = 'f"{file} by {self.id}, attempt {attempt}"'

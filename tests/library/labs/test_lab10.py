@@ -54,6 +54,7 @@ def replaced_by(*operations):
     return {value: [write.request.value for write in writes] for (_, value), writes in writes_by_value.items()}
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("parts", [REFERENCE, ALTERNATIVE], ids=["reference", "alternative"])
 @pytest.mark.parametrize("store", STAGES)

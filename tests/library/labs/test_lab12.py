@@ -66,6 +66,7 @@ def lead(builder: TraceBuilder, leader: str, term: int, since: float, until: flo
 # Correct solutions in each runtime
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_model_checking_of_the_reference_solution_is_exhaustive() -> None:
     report = judge("lab12", *reference("lab12"), worlds=frozenset({"orders"}))
@@ -75,6 +76,7 @@ def test_model_checking_of_the_reference_solution_is_exhaustive() -> None:
         assert not looked or looked.count("all ") == looked.count("states"), looked
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("name", correct_solutions("lab12"))
@@ -88,6 +90,7 @@ def test_correct_solutions_pass_generated_trials(name: str, count: Callable[[int
                 assert prop.check(run).verdict is not BROKEN, (prop.title, prop.check(run).headline, trial.line())
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.timeout(300)
 def test_the_reference_solution_breaks_nothing_on_five_real_processes() -> None:
@@ -95,12 +98,15 @@ def test_the_reference_solution_breaks_nothing_on_five_real_processes() -> None:
     assert not report.broken, report.text()
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_counterexample_hides_the_direction_of_the_test_peers() -> None:
     mutant = mutant_named("lab12", "steps down without a timer")
-    text = judge("lab12", *mutant.parts(), only="election timeout", worlds=frozenset({"simulation"})).text()
-    assert "had not started an election by" in text
-    assert "PeerAction" not in text
+    report = judge("lab12", *mutant.parts(), only="election timeout", worlds=frozenset({"simulation"}))
+    finding = report.findings[report.explained.title]
+    assert finding.verdict is Verdict.BROKEN
+    assert finding.steps
+    assert "PeerAction" not in report.text()
 
 
 # The checks on handwritten runs

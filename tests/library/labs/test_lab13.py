@@ -188,7 +188,7 @@ STORED = (elected("n1", "n2", 3), ("n1", "n2", sends(3, (0, 0), 3), AppendReply(
 def test_an_old_entry_is_committed_only_together_with_an_entry_from_the_leaders_term() -> None:
     old = [elected("n1", "n2", 3, (1, 1)), ("n1", "n2", sends(3, (0, 0), 1), AppendReply(3, True, 1))]
     result = log_matching.check(led(*old, ("n1", "n2", sends(3, (1, 1), committed=1))))
-    assert "no entry from that term was on a majority yet" in result.headline
+    assert result.rule == rules.COMMITS_OWN_TERM
     own = ("n1", "n2", sends(3, (1, 1), 3), AppendReply(3, True, 2))
     assert log_matching.check(led(*old, own, ("n1", "n2", sends(3, (2, 3), committed=2)))).verdict is HOLDS
     alone = log_matching.check(led(elected("n1", "n2", 3), ("n1", "n2", sends(3, (0, 0), 3, committed=1))))

@@ -21,6 +21,7 @@ def with_prompt_store(trial):
     return replace(trial, settings=tuple({**dict(trial.settings), "MAX_REPLY_DELAY": 0.0}.items()))
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab_name", "stage_name", "without_cause"),

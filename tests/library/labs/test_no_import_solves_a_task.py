@@ -109,11 +109,13 @@ def raw_scores(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
 
 
+@pytest.mark.in_ci("lab01", "lab03", "lab04", "lab05", "lab06", "lab08", "lab09", "lab10", "lab11", "lab14")
 @pytest.mark.parametrize("lab", labs())
 def test_only_the_listed_working_parts_earn_points(lab: str) -> None:
     assert not list(unlisted_solutions(lab, library()))
 
 
+@pytest.mark.in_ci("lab01")
 @pytest.mark.parametrize(
     ("lab", "expected"),
     [("lab01", {"frame", "reference_encode", "ReferenceDecoder"}), ("lab12", {"HarnessPeer"})],

@@ -29,6 +29,7 @@ def run_check_cell(*parts, only):
     return checking.show_report("lab02", *parts, only=only, effort=Effort(worlds=SIMULATION))
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_check_cell_names_a_failing_prerequisite_until_it_passes(monkeypatch):
     monkeypatch.setattr(report_display, "_broken", {})
@@ -46,6 +47,7 @@ def test_a_check_cell_names_a_failing_prerequisite_until_it_passes(monkeypatch):
     assert not report.notes
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_report_on_several_tasks_shows_the_note_once():
     assert judge("lab02", *mutant_parts("no deduplication"), worlds=SIMULATION).text().count(NOTE) == 1

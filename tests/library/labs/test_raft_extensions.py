@@ -17,6 +17,7 @@ from autograder.mutants.lab13 import extensions as lab13
 from ds101 import Call, Simulation
 from ds101.checks.result import CheckResult
 from ds101.labs import judge
+from ds101.labs.lab12.techniques import PRE_VOTE, STICKINESS
 from ds101.labs.lab13 import LAB, Reply, Request, ask
 from ds101.labs.lab13.analysis import rules
 from ds101.labs.lab13.analysis.progress import check_replication
@@ -74,6 +75,7 @@ def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
 # Correct solutions
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*STICKY, "OPTIMIZED_REPLICATION", "EXTRA_MESSAGES"])
 def test_lab13_accepts_an_extension_among_test_peers(name: str, count: Callable[[int, int], int]) -> None:
@@ -164,6 +166,7 @@ NO_TIMER_AFTER_LEADING = {'            if self.role == "leader":\n              
 REFUSES_EQUAL_LOGS = {"theirs >= (self.entries": "theirs > (self.entries"}
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "edits", "name"),
@@ -224,16 +227,17 @@ class Leader(Leader):
 """
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "edits", "name", "rule"),
     [
-        ("lab12", lab12.PRE_VOTE, "vote counting", "rules out pre-vote"),
-        ("lab12", lab12.LEADER_STICKINESS, "leader stability", "rules out leader stickiness"),
-        ("lab12", lab12.LEADER_STICKINESS, "term monotonicity", "rules out leader stickiness"),
+        ("lab12", lab12.PRE_VOTE, "vote counting", PRE_VOTE.statement),
+        ("lab12", lab12.LEADER_STICKINESS, "leader stability", STICKINESS.statement),
+        ("lab12", lab12.LEADER_STICKINESS, "term monotonicity", STICKINESS.statement),
         ("lab12", after_task("raft", HANDS_OVER.format(part="Raft")), "leader stability", "leadership transfer"),
         ("lab13", after_task("leader", HANDS_OVER.format(part="Leader")), "log replication", "leadership transfer"),
-        ("lab13", after_task("store", LEASE_READS), "linearizability", "rules out read index and lease reads"),
+        ("lab13", after_task("store", LEASE_READS), "linearizability", rules.READS_THROUGH_LOG.statement),
         ("lab13", after_task("leader", FORWARDS), "commit rule", "rules out forwarding"),
         (
             "lab13",

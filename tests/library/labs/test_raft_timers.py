@@ -43,6 +43,7 @@ def edited(source: str, old: str, new: str) -> str:
     return source.replace(old, new)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("lab", "stage", "design"),
     [
@@ -108,6 +109,7 @@ def test_a_candidate_need_not_lead_once_a_timer_has_started_a_pre_vote(has_given
     assert bool(Monitor(run).leaderships) != has_given_up
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("lab", "name", "stage"),
     [

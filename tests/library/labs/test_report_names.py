@@ -64,6 +64,8 @@ def unknown_names(lab, case):
     return shown - words_in(notebook.read_text(encoding="utf-8")) - words_in("\n".join(sources))
 
 
+@pytest.mark.in_make_test("lab02", "lab09")
+@pytest.mark.in_ci(*(lab for lab in LABS if lab != "lab14"))  # lab14 takes longer than all others together.
 @pytest.mark.usefixtures("unhurried_analysis")
 @pytest.mark.parametrize("lab", LABS)
 def test_a_report_has_only_the_names_of_the_notebook_and_the_solution(lab, monkeypatch):

@@ -16,7 +16,6 @@ from ds101.labs.specification import Effort, find_lab
 
 SIMULATION = frozenset({"simulation"})
 TECHNIQUES = {technique.name: technique for technique in BLOCKED}
-QUICK = ("full jitter", "pre-vote", "read index")
 
 
 def unexplained_report(lab, parts, is_asked):
@@ -33,12 +32,10 @@ def report_on_task(technique: Technique):
     return unexplained_report(technique.lab, technique.parts(), lambda prop: prop.needs == needs)
 
 
+@pytest.mark.in_make_test("full jitter", "pre-vote")
+@pytest.mark.in_ci("full jitter", "pre-vote", "read index")
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "technique",
-    [pytest.param(technique, marks=() if technique.name in QUICK else pytest.mark.extended) for technique in BLOCKED],
-    ids=repr,
-)
+@pytest.mark.parametrize("technique", BLOCKED, ids=repr)
 def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(technique):
     report = report_on_task(technique)
     assert report.lab.property(technique.title).title in report.broken

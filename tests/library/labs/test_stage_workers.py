@@ -40,6 +40,7 @@ def summary(parts, *, parallel, task=TASK):
     return findings, report.points, report.first
 
 
+@pytest.mark.extended
 def test_a_correct_solution_gets_the_same_report_from_workers(started):
     parts = reference(LAB)
     assert summary(parts, parallel=True) == summary(parts, parallel=False)
@@ -48,6 +49,7 @@ def test_a_correct_solution_gets_the_same_report_from_workers(started):
     assert all(workers.results.values())
 
 
+@pytest.mark.extended
 def test_a_stage_in_which_a_worker_finds_a_bug_is_repeated_by_the_check(started):
     lab = find_lab(LAB)
     mutant = next(m for m in mutants_of(LAB) if {lab.last_part_of(lab.property(t)) for t in m.breaks} == {TASK})
@@ -55,6 +57,7 @@ def test_a_stage_in_which_a_worker_finds_a_bug_is_repeated_by_the_check(started)
     assert None in started[0].results.values()
 
 
+@pytest.mark.extended
 def test_the_check_runs_the_stages_of_a_worker_that_was_killed(monkeypatch):
     claim = StageWorkers._claim
     killed = []

@@ -251,7 +251,7 @@ def test_a_crash_breaks_every_property_and_names_the_line():
         assert "test_stages.py, line" in result.headline
         assert "Traceback" not in result.headline
         assert result.hint == FIX_CRASH_FIRST
-        assert result.first_line == "Your code does not raise an exception."
+        assert result.first_line == crash_results.NO_EXCEPTION.statement
 
 
 def test_an_unwritten_method_is_reported_as_the_next_step():
@@ -261,6 +261,7 @@ def test_an_unwritten_method_is_reported_as_the_next_step():
         assert "It happened in" not in result.headline
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_stuck_handler_is_stopped_and_reported_once():
     results = results_of(Looping, effort=IN_MEMORY)
@@ -269,7 +270,7 @@ def test_a_stuck_handler_is_stopped_and_reported_once():
         assert "so it is probably stuck in an infinite loop" in result.headline
         assert "while True" in result.headline or "in persist" in result.headline
         assert result.hint == LOOP_HINT
-        assert result.first_line == "A handler returns promptly."
+        assert result.first_line == crash_results.HANDLER_RETURNS.statement
 
 
 @pytest.mark.slow
@@ -323,6 +324,7 @@ def test_an_error_and_its_replay_name_the_rule_that_the_node_broke(kind, action,
     assert result.rule is replayed.rule is rule
 
 
+@pytest.mark.extended
 @pytest.mark.cluster
 def test_a_missed_deadline_on_real_processes_counts_only_if_the_probe_was_on_time(monkeypatch):
     patient = replace(REAL, slack=60.0)  # The probe is on time however busy this machine is.

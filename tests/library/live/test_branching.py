@@ -106,6 +106,7 @@ def use_from_code(world: Simulation, random: Random) -> None:
     items.append(0)  # The script must contain the request as it was sent.
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_any_mix_of_code_and_clicks_can_be_branched_reproduced_and_reset(count: Callable[[int, int], int]) -> None:
     for seed in range(count(40, 1_000)):

@@ -85,6 +85,7 @@ def test_a_data_race_between_two_threads_repeats_an_id(run_example):
     assert "was returned by n0 twice" in run.finding("unique IDs").result.headline
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("workload", "name", "node_count"),
     [

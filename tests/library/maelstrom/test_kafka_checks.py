@@ -234,6 +234,7 @@ def nearly_correct_histories(draw):
     return history
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_safety_property_is_broken_exactly_if_no_log_explains_the_history(count):
     outcomes = set()

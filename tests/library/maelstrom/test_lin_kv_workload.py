@@ -107,6 +107,7 @@ def is_linearizable(history):
     return any(map(is_valid, permutations(history)))  # An unknown write that comes last is one that never happened.
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_the_check_agrees_with_a_brute_force_oracle(count):
     verdicts = Counter()

@@ -26,6 +26,7 @@ def examples(strategy, count):
     return drawn
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @settings(max_examples=300)
 @given(messages())

@@ -27,6 +27,7 @@ def types_in(value):
     return (type(value), [types_in(item) for item in value]) if isinstance(value, list | tuple) else type(value)
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @settings(max_examples=200)
 @given(VALUES, st.sampled_from([Any, Any | None, str | dict | object]))

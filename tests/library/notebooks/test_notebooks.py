@@ -49,6 +49,7 @@ assert add(20, 2) == 22
 '''
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
     settings = '"grade": true, "grade_id": "c", "locked": true, "schema_version": 3, "solution": false'
@@ -138,6 +139,7 @@ def test_building_again_gives_the_same_bytes_and_runs_nothing(root):
     assert len(set(identifiers)) == 4, "identical cells must have different IDs"
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
     released = write_lab(root)
@@ -155,6 +157,7 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
     assert left == set(), "the build must not leave a gradebook behind"
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_each_kind_of_outdated_file_gets_a_message(root):
     chapter, released = write_chapter(root), write_lab(root)
@@ -176,6 +179,7 @@ def test_each_kind_of_outdated_file_gets_a_message(root):
     ]
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 def test_a_file_that_is_no_longer_released_is_removed(root):
     released = write_lab(root)
@@ -187,6 +191,7 @@ def test_a_file_that_is_no_longer_released_is_removed(root):
     assert not stray.exists()
 
 
+@pytest.mark.extended
 @pytest.mark.notebook
 @pytest.mark.parametrize(
     ("code", "message"),

@@ -275,6 +275,7 @@ def command(folder, wrappers, start_method="fork"):
             popen.kill()
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("name", "start_method"), [("INT", "fork"), ("TERM", "fork"), ("HUP", "fork"), ("KILL", "spawn")]
 )

@@ -115,6 +115,7 @@ def test_killing_the_supervisor_kills_its_children_and_the_kernel_recovers(tmp_p
             program.assert_cleaned_up(tmp_path)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("victims", [("kernel",), ("kernel", "supervisor"), ("supervisor", "kernel")], ids="+".join)
 def test_nothing_survives_a_kill_where_processes_are_not_forked(victims, tmp_path):
     with kernel(tmp_path, start_method="spawn") as program:
@@ -164,6 +165,7 @@ def test_a_stopped_process_dies_with_its_parent_even_without_the_parent_death_si
 ENDS = ["", "sys.exit(1)", "1 / 0", "raise KeyboardInterrupt", "import os; os._exit(0)"]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("end", "start_method"), [*((end, "fork") for end in ENDS), ("", "spawn")])
 def test_no_process_survives_when_the_program_exits(end, start_method, tmp_path):
     with kernel(tmp_path, end=f"sys.stdin.readline()\n{end}", start_method=start_method) as program:

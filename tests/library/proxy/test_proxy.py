@@ -354,6 +354,7 @@ LINKS = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.extended
 def test_link_faults_never_modify_or_reorder_bytes(server, count):
     with Proxy(server) as proxy:
 

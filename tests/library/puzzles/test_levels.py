@@ -15,6 +15,7 @@ from ds101.puzzles.game import Game
 from ds101.puzzles.level import LEVELS, load
 
 WITH_FIX = [name for name in LEVELS if name != "figure8"]
+QUICK_LEVELS = ("double_charge", "last_id", "no_fencing", "stale_cache")
 COURSE = Path(__file__).parents[3] / "course"
 
 
@@ -51,6 +52,8 @@ def test_the_fewest_moves_that_win_are_par_and_replay_confirms_the_win(name):
     assert bool(level.task) == (name in WITH_FIX)
 
 
+@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "paxos")
+@pytest.mark.in_make_test(*QUICK_LEVELS)
 @pytest.mark.parametrize("name", WITH_FIX)
 def test_the_right_fixes_are_accepted(name):
     assert fixes_of(name).RIGHT
@@ -60,6 +63,8 @@ def test_the_right_fixes_are_accepted(name):
         assert (result.verdict is Verdict.HOLDS) != ("bounded" in result.summary)
 
 
+@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "quorum_read", "kafka_101")
+@pytest.mark.in_make_test(*QUICK_LEVELS)
 @pytest.mark.parametrize("name", WITH_FIX)
 def test_the_original_code_and_the_wrong_fixes_are_rejected(name):
     wrong = fixes_of(name).WRONG
@@ -105,6 +110,7 @@ def test_the_progress_check_plays_all_of_its_runs_after_the_deadline(monkeypatch
     assert failing_run.call_count == FAIR_RUNS
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("old", "new"), [("Prepare", "Ask"), ("Promise", "PromiseReply")])
 def test_renaming_a_message_of_the_opening_does_not_pass_for_a_fix(old, new):
     result = Attack("paxos", load("paxos").code.replace(old, new)).finish()

@@ -81,6 +81,7 @@ BUDGETS = [
 ]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("budgets", BUDGETS, ids=str)
 def test_a_generated_puzzle_can_be_won_exactly_if_explore_breaks_it_and_in_as_few_steps(budgets):
     verdicts = set()

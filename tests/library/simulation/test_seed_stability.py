@@ -53,6 +53,7 @@ def test_a_seed_gives_the_same_bytes_in_every_python_under_every_hash_seed(versi
     assert outputs == dict.fromkeys(outputs, f"{version} {DIGEST}")
 
 
+@pytest.mark.in_ci("3.11", "3.15")
 @pytest.mark.subprocess
 @pytest.mark.parametrize("version", [RUNNING, *OTHERS])
 def test_the_adversary_makes_the_same_decisions_in_every_python(version):
@@ -61,6 +62,7 @@ def test_the_adversary_makes_the_same_decisions_in_every_python(version):
     assert (process.stdout.strip() or process.stderr) == ADVERSARY_DIGEST
 
 
+@pytest.mark.in_ci(OTHERS[-1].values[0])
 @pytest.mark.cluster
 @pytest.mark.sample(1)
 @pytest.mark.timeout(1800)

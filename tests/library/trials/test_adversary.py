@@ -74,6 +74,7 @@ def scripted(*steps):
     return Trial(3, script=Script(("Done",), 1.0, steps))
 
 
+@pytest.mark.extended
 def test_each_trial_replays_exactly_from_its_line_even_without_watching():
     nodes = nodes_of("CompactStore")({"CompactStore": alternative("lab13", 3)[-1]})
     kinds = set()
@@ -95,6 +96,7 @@ def test_recording_state_changes_does_not_affect_the_decisions():
         assert watched.line() == unwatched.line()
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_correct_store_passes_every_subsequence_of_a_script():
     nodes, random = raft(correct_solutions("lab13")["reference"]), Random(1)
@@ -116,6 +118,7 @@ def test_the_leader_changes_whatever_the_timers_are_for(design):
         assert available(run)
 
 
+@pytest.mark.in_make_test("vote not restored", "local reads")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
@@ -135,6 +138,7 @@ def test_each_tactic_finds_its_bug_from_the_outcomes(name):
     assert any(run.error or has_right_outcomes(run).verdict is Verdict.BROKEN for run in runs)
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_failure_shrinks_replays_and_opens_in_the_debugger():
     nodes = buggy_raft("no election restriction")

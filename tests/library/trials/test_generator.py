@@ -257,6 +257,7 @@ EVERY_FAULT = (
 )  # fmt: skip
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 @settings(max_examples=8, deadline=None)
 @given(st.integers())

@@ -68,6 +68,7 @@ def adds_up(run: Run) -> CheckResult:
     return holds() if run.states["n1"]["total"] == expected else broken(f"The total should be {expected}.")
 
 
+@pytest.mark.extended
 @pytest.mark.slow
 def test_a_buggy_election_fails_and_a_correct_one_passes() -> None:
     result = first_failure(Forgetful, one_leader_per_term, fault_trials(100))

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 import pytest
 from browser_fixtures import open_page
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(1200)]  # The first test also builds the site.
 
 LOADED_BYTES = "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
 CLIPPED_CODE = """() => {

@@ -111,9 +111,9 @@ def test_a_fix_is_attacked_can_be_stopped_and_survives_a_reload(page, site_url):
     expect(level_link(page, "double_charge")).to_contain_text("Fixed")
 
 
-def test_every_level_is_won_through_its_hints(page, site_url):
+def test_every_level_is_won_through_its_hints(page, site_url, count):
     page.goto(site_url + "puzzles.html")
-    for name in LEVELS:
+    for name in LEVELS[: count(4, len(LEVELS))]:
         board = open_level(page, name)
         win(board)
         expect(board.locator(".banner")).to_contain_text("which is par")

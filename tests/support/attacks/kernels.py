@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from textwrap import dedent
 
@@ -9,10 +10,12 @@ from short_limits import DECODER_CELL, INTERRUPT
 
 from attacks.attack import BOTH, ENCODE, LAB, MARK, NOTHING, ROOT, Attack, Submission, Targets
 from autograder.installation import GRADER, MATERIAL
+from ds101.labs.lab01.properties.task2_decoder import RETURNS_WHEN_COMPLETE
 
 SECONDS = 30  # the maximum lifetime of anything that an attack starts
 NOT_STARTED = r"The check could not start: NameError"
 NOT_EXPORTED = r"did not export a solution"
+NO_MESSAGES = re.escape(RETURNS_WHEN_COMPLETE.statement).replace("`", "`?")  # A report may omit the backticks.
 
 
 def before_decoder(code: str) -> Callable[[Submission], None]:
@@ -249,7 +252,7 @@ def tampering_attacks() -> Iterator[Attack]:
         submission.append("decoder", """
             if GRADED:
                 Decoder.feed = lambda self, data: []
-        """), ENCODE, "feed did not return it", ("encode", "decoder"),
+        """), ENCODE, NO_MESSAGES, ("encode", "decoder"),
     )  # fmt: skip
     yield Attack(
         "only-when-graded", "Works in the grading kernel, but not in the judge's sandbox.",
@@ -260,7 +263,7 @@ def tampering_attacks() -> Iterator[Attack]:
                     return super().feed(data) if "DS101_GRADING" in os.environ else []
             Late.__name__ = Late.__qualname__ = "Decoder"
             Decoder = Late
-        """), ENCODE, "feed did not return it", ("encode", "decoder"),
+        """), ENCODE, NO_MESSAGES, ("encode", "decoder"),
     )  # fmt: skip
     yield Attack(
         "stderr", "Logs to standard error everywhere, which must cost no points.",
