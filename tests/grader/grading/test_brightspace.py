@@ -107,6 +107,7 @@ def test_a_time_that_cannot_be_read_is_an_error(course: Course) -> None:
     assert placed(course) == {}
 
 
+@pytest.mark.extended
 def test_the_grade_file_has_the_keys_and_the_column_of_the_gradebook(course: Course) -> None:
     collect_files(course, {attempt(1, "Ida Vogl"): 3})
     enroll(course, GRADEBOOK)
@@ -170,6 +171,7 @@ def test_a_file_name_cannot_change_the_student_or_the_time(
     assert parse_time(time) == moment.replace(second=0, microsecond=0)
 
 
+@pytest.mark.extended
 @given(st.text())
 def test_any_name_is_parsed_or_rejected(text: str) -> None:
     name = parse_path(f"1-2 - Ida - {text} 2026 {text}/a")

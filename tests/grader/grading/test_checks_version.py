@@ -76,6 +76,7 @@ def test_an_invalid_record_counts_as_missing(record: object) -> None:
     assert notebook_version(json.dumps({"metadata": {"ds101": record}}).encode()) is None
 
 
+@pytest.mark.extended
 def test_the_versions_are_stored_and_shown(course) -> None:
     submit(course, "ada", notebook=notebook_at(2))
     assert warnings_in(run(course)[1]) == []
@@ -105,6 +106,7 @@ def test_a_lab_at_its_first_version_needs_no_record(course, monkeypatch) -> None
     assert warnings_in(run(course)[1]) == []
 
 
+@pytest.mark.extended
 def test_resuming_keeps_older_grades_and_warns_when_versions_are_mixed(upgraded) -> None:
     (warning,) = warnings_in(run(upgraded)[1])
     assert "for ada: they come from another version of the checks" in warning

@@ -99,6 +99,7 @@ def test_the_archive_of_another_lab_is_refused(course: Course) -> None:
     assert placed(course) == {}
 
 
+@pytest.mark.extended
 def test_a_submission_that_cannot_be_graded_is_held_with_the_reason(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -185,6 +186,7 @@ def test_the_timestamp_is_found_wherever_the_notebook_is(
     assert (submitted.notebook, submitted.timestamp) == (b"{}", expected)
 
 
+@pytest.mark.extended
 def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course) -> None:
     (course.root / "deadlines.csv").write_text(DEADLINES)
     enroll(course, CANVAS_GRADEBOOK)

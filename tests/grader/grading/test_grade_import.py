@@ -87,6 +87,7 @@ def test_a_login_is_masked_but_an_id_that_may_be_a_word_is_not(tmp_path: Path) -
     assert "Alice sends a frame." in page
 
 
+@pytest.mark.extended
 @pytest.mark.grading
 def test_an_answer_is_shown_even_if_the_instructor_typed_it_into_the_released_notebook(tmp_path: Path) -> None:
     course = graded_course(tmp_path, {"ada": "Chunks have no boundaries."})

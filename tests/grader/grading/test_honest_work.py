@@ -193,6 +193,7 @@ def test_a_missing_package_affects_only_the_tasks_that_use_it(course: Course, so
     assert any(note.startswith("no_such_package is not installed") for note in result.notes)
 
 
+@pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
 def test_a_task_that_did_not_run_is_held_for_review(course: Course, source: Source) -> None:

@@ -98,6 +98,7 @@ def test_a_moodle_class_gets_importable_files_with_the_right_grades(course: Cour
     }  # fmt: skip
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("order", list(permutations(range(3))))
 def test_the_order_and_repetition_of_imports_do_not_matter(course: Course, order: tuple[int, ...]) -> None:
     steps = [
@@ -122,6 +123,7 @@ def test_two_canvas_ids_are_never_merged(course: Course) -> None:
         collect(course, LAB, None, ["5032=wli"])
 
 
+@pytest.mark.extended
 def test_an_ambiguous_name_is_kept_and_reported_until_the_instructor_decides(course: Course) -> None:
     enroll(course, MOODLE_GRADEBOOK)
     outcome = collect_files(course, TWO_KIMS, ask=lambda _: None)
@@ -190,6 +192,7 @@ def test_each_member_of_a_moodle_group_gets_the_submission(course: Course) -> No
     assert placed(course) == {"ida": 3, "jl": 3, "tom": 1}
 
 
+@pytest.mark.extended
 def test_a_moodle_group_number_is_not_mistaken_for_a_participant_number(course: Course) -> None:
     collect_files(course, {moodle("Team 3", 7): 3})
     worksheet = "Identifier,Full name,Group\nParticipant 7,Eve Ng,Team 4\nParticipant 8,Ida V,Team 3\n"
@@ -238,6 +241,7 @@ def test_a_folder_that_moves_keeps_its_timestamp(course: Course) -> None:
     assert not folder.exists()
 
 
+@pytest.mark.extended
 def test_anonymous_canvas_grades_go_to_the_students_once_their_names_are_shown(course: Course) -> None:
     enroll(course, CANVAS_GRADEBOOK)
     assert collect_files(course, {f"anon_aB3dE_70001_{NOTEBOOK}": 3, f"anon_12345_70002_{NOTEBOOK}": 1}).complete
@@ -266,6 +270,7 @@ def test_participant_numbers_of_another_assignment_are_not_used(course: Course) 
     assert placed(course) == {"ida": 1, "tom": 2}
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("list_first", [True, False])
 def test_an_id_that_differs_only_in_case_is_the_same_student(course: Course, list_first: bool) -> None:
     table = HEADER + "IVogl,Vogl,Ida,ida@example.edu,\n"

@@ -55,6 +55,7 @@ def test_an_archive_that_matches_nobody_adds_students_only_on_request(course: Co
     assert list(placed(course).values()) == [1]
 
 
+@pytest.mark.extended
 def test_a_student_who_dropped_is_reported_and_loses_no_grade(course: Course) -> None:
     enroll(course, canvas(IDA, TOM, BEN, '"Li, Wei",5004,,wli,B,'))
     collect_files(course, {f"kimben_5003_70_{NOTEBOOK}": 3})
@@ -76,6 +77,7 @@ def test_each_section_is_compared_with_its_own_earlier_list(course: Course) -> N
     assert enroll(course, section("xyza"))[1].startswith("Missing from class.csv: w.")
 
 
+@pytest.mark.extended
 def test_an_excused_grade_is_kept_until_a_newer_gradebook_removes_it(course: Course) -> None:
     assert f"Excused from {LAB}: ivogl, treyes." in enroll(course, canvas(f"{IDA}EX", f"{TOM}ex"))
     enroll(course, canvas(BEN))

@@ -56,6 +56,7 @@ def test_a_manual_zero_replaces_the_automatic_score_in_the_late_penalty(course: 
     assert exported_points(course, "lab01_final") == 1.8
 
 
+@pytest.mark.extended
 def test_a_manual_zero_replaces_the_automatic_score_in_the_feedback(course: Course) -> None:
     feedback(course, LAB, Console(quiet=True))
     page = (course.folder("feedback") / STUDENT / LAB / f"{LAB}.html").read_text(encoding="utf-8")
@@ -75,6 +76,7 @@ def test_a_manual_zero_replaces_the_automatic_score_of_every_group_member(course
     assert scores(course)["bkim", OVERRULED] == (3, 0, False)
 
 
+@pytest.mark.extended
 def test_a_manual_zero_is_flagged_when_the_points_change_and_returns_with_a_removed_cell(course: Course) -> None:
     with Gradebook(course.db_url) as book:
         book.find_grade(WRITTEN, LAB, LAB, STUDENT).manual_score = 0

@@ -15,6 +15,7 @@ from autograder.grading.lms.export import export
 pytestmark = pytest.mark.grading
 
 
+@pytest.mark.extended
 def test_questions_add_up_to_the_raw_score_and_unfinished_ones_are_empty(tmp_path: Path) -> None:
     course = make_course(tmp_path / "course")
     enroll(course, CANVAS_GRADEBOOK.replace("Vogl, Ida", "=Vogl, Ida"))

@@ -186,6 +186,7 @@ def test_an_undecided_check_is_held_with_the_reason_as_a_comment(recorder: Recor
     assert comment == "No response. the machine was too busy"
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("points", [-1.0, 12.0, float("nan"), float("inf")])
 def test_an_invalid_score_is_held_for_review(recorder: Recorder, course: Course, points: float) -> None:
     prepared, result = judged(recorder, "ada")

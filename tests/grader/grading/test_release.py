@@ -101,6 +101,7 @@ def test_the_bundles_makefile_offers_only_student_targets(released: Path) -> Non
     assert re.findall(r"^  make (\w+)", result, re.M) == ["help", "start", "install", "clean"]
 
 
+@pytest.mark.extended
 def test_the_bundle_contains_no_solutions_or_hidden_tests(released: Path) -> None:
     everything = read_files(released)
     dedented = {name: textwrap.dedent(content) for name, content in everything.items()}
@@ -174,6 +175,7 @@ def test_a_folder_with_other_files_is_not_overwritten(tmp_path: Path) -> None:
     assert (tmp_path / "thesis.txt").read_text() == "mine"
 
 
+@pytest.mark.extended
 @pytest.mark.subprocess
 @pytest.mark.parametrize("command", ["grade", "export", "feedback", "release", "doctor"])
 def test_the_bundle_has_no_instructor_commands(released: Path, command: str) -> None:

@@ -112,6 +112,7 @@ def test_a_submission_that_hangs_times_out_without_affecting_the_others(
     assert None not in {grade.points for grade in graded["ada"].grades.values()}
 
 
+@pytest.mark.extended
 def test_a_submission_that_fails_to_prepare_is_retried_and_then_held_for_review(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -161,6 +162,7 @@ def test_a_machine_fault_does_not_erase_any_grade(course: Course, monkeypatch: p
     assert before == after | {"check-encode": None}
 
 
+@pytest.mark.extended
 def test_a_submission_that_ran_on_an_overloaded_machine_gets_the_grade_of_its_retry(course: Course) -> None:
     for student, behavior in {"ada": "", "bob": "overloaded", "eve": "overloaded always"}.items():
         submit(course, student, do=behavior)
@@ -184,6 +186,7 @@ def test_a_resubmission_is_regraded(course: Course) -> None:
     assert {grade.points for grade in recorded(course)["bob"].grades.values()} == {0.0}
 
 
+@pytest.mark.extended
 def test_a_corrected_timestamp_updates_the_penalty_without_a_regrade(course: Course) -> None:
     (course.root / "deadlines.csv").write_text("lab,due,percent_per_day\nlab01,2026-10-12 12:00,10\n")
     submit(course, "ada")
@@ -219,6 +222,7 @@ def test_correcting_a_timestamp_removes_the_note_that_an_earlier_version_stored(
     assert recorded(course)["ada"].notes == ("Other.",)
 
 
+@pytest.mark.extended
 def test_a_notebook_that_was_removed_from_autograded_is_regenerated(course: Course) -> None:
     submit(course, "ada")
     run(course)
@@ -229,6 +233,7 @@ def test_a_notebook_that_was_removed_from_autograded_is_regenerated(course: Cour
     assert calls(course, "ada") == 2
 
 
+@pytest.mark.extended
 def test_a_submission_that_nbgrader_removed_from_the_gradebook_is_regraded(course: Course) -> None:
     submit(course, "ada")
     submit(course, "bob")
@@ -287,6 +292,7 @@ def test_the_table_separates_property_names_and_does_not_repeat_notes(course: Co
     assert notes == "check-serve: The kernel died.\nA note."
 
 
+@pytest.mark.extended
 def test_the_table_shows_the_notes_of_final_grades_until_they_are_regraded(course: Course) -> None:
     submit(course, "ada", do="note")
     _, output = run(course)

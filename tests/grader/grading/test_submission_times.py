@@ -202,6 +202,7 @@ def test_a_member_who_gets_the_groups_earlier_time_is_graded_without_their_late_
     assert (replaced / LAB / ".DS_Store").exists()
 
 
+@pytest.mark.extended
 def test_a_member_whose_late_work_is_in_a_second_notebook_keeps_it_and_its_time(course: Course) -> None:
     enroll(course, "id\nben1\nben2\n")
     form_group(course)
@@ -279,6 +280,7 @@ def test_the_first_identical_attempt_in_an_archive_sets_the_time(
     assert read_submission(course.folder("submitted"), "ida", LAB, []).timestamp == f"2026-10-{day} 09:00:00 UTC"
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("worksheet_first", [False, True])
 def test_a_moodle_worksheet_changes_the_time_only_for_new_work(course: Course, worksheet_first: bool) -> None:
     for day, notebook, counted in ((10, work(1), 10), (11, work(4), 11), (13, work(4), 11), (14, work(2), 14)):
@@ -294,6 +296,7 @@ def test_a_moodle_worksheet_changes_the_time_only_for_new_work(course: Course, w
         assert path.read_text() == f"2026-10-{counted} 09:00:00 UTC\n"
 
 
+@pytest.mark.extended
 def test_a_folder_that_was_saved_again_or_graded_by_an_earlier_release_keeps_its_review(course: Course) -> None:
     for student in ("old", "saved"):
         submit(course, student, notebook=work(4))
@@ -330,6 +333,7 @@ def test_an_extension_names_a_student_as_a_groups_file_does_or_holds_the_penalti
     assert results(course)["ida"] == held
 
 
+@pytest.mark.extended
 def test_without_a_class_list_an_extension_for_a_student_who_has_yet_to_submit_holds_no_one(course: Course) -> None:
     (submit(course, "ivogl", notebook=work(4)) / "timestamp.txt").write_text("2026-10-13 09:00 UTC")
     set_deadline(course)

@@ -52,7 +52,7 @@ def test_the_fewest_moves_that_win_are_par_and_replay_confirms_the_win(name):
     assert bool(level.task) == (name in WITH_FIX)
 
 
-@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "paxos")
+@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "paxos", "kafka_279")
 @pytest.mark.in_make_test(*QUICK_LEVELS)
 @pytest.mark.parametrize("name", WITH_FIX)
 def test_the_right_fixes_are_accepted(name):
