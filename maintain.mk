@@ -29,7 +29,7 @@ install::
 	@sh .ci/javascript --install
 endif
 
-# This only saves time. `install` completes the environment, or creates it if this rule has not.
+# Fill a new environment with uv, which is faster than pip. `install` then adds any missing packages.
 $(VENV):
 	@$(PYTHON) .ci/preinstall.py
 

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from requirements import CHROMIUM_NAMES, require
+from requirements import chromium_path, require
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
@@ -33,8 +32,7 @@ def browser() -> Iterator[Browser]:
     from playwright.sync_api import expect, sync_playwright
 
     expect.set_options(timeout=TIMEOUT_MS)
-    executable = next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
-    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=executable) as browser:
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium_path()) as browser:
         yield browser
 
 

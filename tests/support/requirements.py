@@ -55,6 +55,11 @@ def successful_command(description: str, *command: str) -> Requirement:
     return Requirement(problem)
 
 
+def chromium_path() -> str:
+    """Return the path of the preferred Chromium among those that are installed."""
+    return next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
+
+
 def sandbox_problem() -> str:
     if sys.platform != "linux":
         return "This test needs Linux."

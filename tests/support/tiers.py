@@ -80,7 +80,7 @@ def tier_of(item: pytest.Item) -> str:
 def is_left_out_by(name: str, item: pytest.Item) -> bool:
     """Return whether a test has a marker that names some of its cases, but not this one."""
     marker = item.get_closest_marker(name)
-    # Someone who tests one lab wants that lab's case of every repeated test.
+    # With --lab, the lab's case of every repeated test runs, even if CI leaves it out.
     if marker is None or item.config.getoption("--lab", None):
         return False
     return not any(part in case_of(item) for part in marker.args)
@@ -177,7 +177,7 @@ def soak_sample(items: list[pytest.Item], seed: int) -> list[pytest.Item]:
 def sample_size(item: pytest.Item) -> int:
     if marker := item.get_closest_marker("sample"):
         return marker.args[0]
-    # CI already runs a part of such a test, and the soak test has little time to spare.
+    # CI already runs some cases of such a test, and `make soak` must finish within two hours.
     return 1 if item.get_closest_marker("in_ci") else SAMPLED_CASES
 
 

@@ -29,7 +29,7 @@ from typing import Any
 from lab_digests import is_release
 from packaging.version import Version
 from paths import ROOT
-from requirements import CHROMIUM_NAMES
+from requirements import chromium_path
 
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, __version__, on
 from ds101.labs import judge
@@ -238,8 +238,7 @@ def graders_file(address: Path, target: Path) -> None:
     """Grade the first answer on a grading page, and save the page's CSV file."""
     from playwright.sync_api import sync_playwright
 
-    executable = next(filter(None, map(shutil.which, CHROMIUM_NAMES)))
-    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=executable) as browser:
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium_path()) as browser:
         page = browser.new_page()
         page.goto(address.as_uri())
         page.keyboard.type(f"{GRADER}\n{GRADERS_POINTS}")
