@@ -17,7 +17,7 @@ from ds101.canonical.binary import names
 from ds101.model.code_transfer import KnownReferences, assuming_unchanged_code, is_sentinel, walk
 from ds101.model.constants import Constants
 from ds101.model.crashes import crash_of
-from ds101.model.messages import TypeRegistry, fields_of
+from ds101.model.messages import Message, TypeRegistry, fields_of, with_subclasses
 from ds101.model.module_names import is_local
 from ds101.model.node import Node, handler_for, on
 from ds101.model.type_discovery import discover_types
@@ -85,6 +85,10 @@ class Solution:
                 self._types[part] = discover_types(self.parts[part])
         return self._types[part]
 
+    def event_type(self, part: str, name: str) -> type[Any]:
+        """Return the class of an event that a node handles. With `@on(Message)`, its code need not name the class."""
+        return self.types(part).get(name) or {kind.__name__: kind for kind in with_subclasses(Message)}[name]
+
     def describe(self) -> Parts:
         """Describe the parts for the judge."""
         return Parts({name: self._describe_part(name, part) for name, part in self.parts.items()})
@@ -97,9 +101,8 @@ class Solution:
         return PartDescription(kind, own_name, {}, {})  # type: ignore[arg-type]  # mypy does not infer the literal type.
 
     def _handlers(self, name: str, part: type[Node]) -> dict[str, str]:
-        return {
-            event: method for event, event_type in self.types(name).items() if (method := handler_for(part, event_type))
-        }
+        types = {"Message": Message, **self.types(name)}
+        return {event: method for event, event_type in types.items() if (method := handler_for(part, event_type))}
 
     def _events(self, name: str) -> dict[str, EventType]:
         return {

@@ -33,7 +33,7 @@ from autograder.judge.untrusted_text import printable
 from autograder.judge.values import Opaque, decode_plain, opaque
 from ds101.errors import Mistake
 from ds101.explorer.recording_context import ClockOrDrawError, RecordingContext
-from ds101.model.messages import body_of
+from ds101.model.messages import Message, body_of
 from ds101.model.node import Node, on
 from ds101.processes.launcher import preload
 from ds101.simulation.simulated_node import SimulatedNode
@@ -92,8 +92,9 @@ def make_stub(
         "_endpoints": tuple(sorted(endpoints.items())),
         "_types": tuple(types[name] for name in sorted(types)),
     }
+    handled = {"Message": Message, **types}
     for number, method in enumerate(sorted(set(described.handlers.values()))):
-        events = [types[name] for name, handled_by in sorted(described.handlers.items()) if handled_by == method]
+        events = [handled[name] for name, handled_by in sorted(described.handlers.items()) if handled_by == method]
         members[method if _is_safe_handler_name(method) else f"handler_{number}"] = on(*events)(_forwarder())
     return type(described.name, (SandboxedNode,), members)
 

@@ -108,7 +108,7 @@ def _make_stub(lab: str, part: str, described: PartDescription, endpoints: Mappi
             **known,
             **{event: _own_type(event, event_type, known) for event, event_type in _validated_events(described.events)},
         }
-        handlers = {event: method for event, method in described.handlers.items() if event in types}
+        handlers = {event: method for event, method in described.handlers.items() if event in {*types, "Message"}}
         return make_stub(PartDescription("node", part, handlers, {}), endpoints, types, part)
     if described.kind == "class":
         return make_class_stub(part, endpoints, known)

@@ -16,7 +16,8 @@ from ds101.cluster.outbound import OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
 from ds101.cluster.timers import Timers
 from ds101.errors import Mistake
-from ds101.model.code_transfer import dump
+from ds101.model.code_transfer import dump, load
+from ds101.model.messages import TypeRegistry
 from ds101.model.node import Node, attributes_to_copy, start_node
 from ds101.world.clock import Clock
 from ds101.world.faults import CrashPoint, Fault
@@ -30,6 +31,7 @@ class CommandTarget(Protocol):
 
     id: str
     node: Node
+    types: TypeRegistry
     channel: Channel
     recorder: NodeRecorder
     network: Network
@@ -48,6 +50,7 @@ class Commands:
 
     def __init__(self, process: CommandTarget, incarnation: int) -> None:
         self._process, self._incarnation = process, incarnation
+        self._added_types: list[type] = []
 
     def dispatch(self, _: Channel, frame: list[Any]) -> None:
         """Execute a frame, which consists of a command name and its arguments."""
@@ -88,6 +91,12 @@ class Commands:
         process.outbound.release()
         points = {name: fault for name, fault in faults.items() if isinstance(fault, CrashPoint)}
         process.crash_points = {name: point for name, point in points.items() if point.node == process.id}
+        self._answer(number)
+
+    def _do_add_type(self, number: int, pickled: bytes) -> None:
+        message_type, related = load(pickled)
+        self._added_types += related  # A field finds its types among the subclasses, which Python holds only weakly.
+        self._process.types.add(message_type)
         self._answer(number)
 
     def _do_skew(self, number: int, offset: float, rate: float) -> None:

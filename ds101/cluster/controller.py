@@ -20,8 +20,10 @@ from ds101.cluster.reports import Reports
 from ds101.cluster.state import ClusterState
 from ds101.errors import ClosedError, LaunchError, Timeout, Unreachable
 from ds101.history import Operation
-from ds101.model.code_transfer import load
+from ds101.model.code_transfer import dump, load, walk
+from ds101.model.messages import Message
 from ds101.model.node import Node
+from ds101.model.type_discovery import types_among
 from ds101.processes import output
 from ds101.processes.interrupts import uninterrupted
 from ds101.processes.launcher import preload, release_disks
@@ -72,6 +74,15 @@ class ClusterController(ClusterState):
         error = self.pending_errors.next()
         if error is not None:
             raise error
+
+    def add_type(self, message_type: type[Message]) -> None:
+        self.types.add(message_type)
+        if message_type not in self.types_of_nodes:
+            related = types_among(walk(message_type))  # Its fields may hold other types that the nodes lack.
+            pickled = dump((message_type, list(related.values())))
+            self.added_types.append(pickled)
+            self.thread.run(self.members.broadcast(self.live_members(), "add_type", pickled))
+            self.types_of_nodes.add(message_type)
 
     # Inspection
 

@@ -80,6 +80,8 @@ async def _connect_new_nodes(cluster: ClusterState, names: Sequence[str]) -> Non
     await members.wait_for_hello(new, ARRIVAL_TIMEOUT)
     alive = cluster.live_members()
     addresses = {member.id: cluster.address_of(member.id) for member in alive} | {CLIENTS: cluster.clients_address}
+    for pickled in cluster.added_types:
+        await run_step(new, "add_type", pickled)
     if cluster.active_faults:  # A new process starts without faults.
         await run_step(new, "faults", msgspec.msgpack.encode(cluster.active_faults))
     for member in new:

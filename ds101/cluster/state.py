@@ -44,6 +44,8 @@ class ClusterState(RealTimeWaits):
         self.nodes = tuple(classes)
         self.types: TypeRegistry = discover_types(*classes.values())
         self.pickled_classes = {cls: dump((cls, self.types)) for cls in dict.fromkeys(classes.values())}
+        self.types_of_nodes = set(self.types.values())  # the types that every node process knows
+        self.added_types: list[bytes] = []  # the pickles of those that are not in `pickled_classes`
         self.collector = TraceCollector(trace_limit)
         self.members = Members()
         self.clients = self.clients_class(

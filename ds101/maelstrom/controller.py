@@ -122,6 +122,9 @@ class ProgramController(ClusterController):
             ProgramProcess, self._launches[node], self.folders[node], tuple(self._launches), self.counters[node]
         )
 
+    def add_type(self, message_type: type[Message]) -> None:
+        self.types.add(message_type)  # A program receives plain JSON, so it needs no classes.
+
     def snapshot(self, node: str) -> dict[str, Any]:
         raise Mistake(NO_STATE)
 

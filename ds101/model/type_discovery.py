@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
+from contextlib import suppress
 from types import FunctionType, ModuleType
 from typing import Any, get_args
 
+from ds101.errors import Mistake
 from ds101.model.code_names import global_names
 from ds101.model.code_transfer import Reference, is_sentinel, names_used_by, walk
 from ds101.model.messages import Message, Timer, TypeRegistry, with_subclasses
@@ -17,6 +19,8 @@ from ds101.model.records import field_types, is_record
 def discover_types(*classes: type[Node]) -> TypeRegistry:
     """Return the message and timer types that the nodes' code can reach, including those in annotations.
 
+    A handler also takes the subclasses of its types, so these are included even if no code names them.
+
     Raises:
         Mistake: If two different types have the same name, or if a field's annotation is invalid.
     """
@@ -26,6 +30,7 @@ def discover_types(*classes: type[Node]) -> TypeRegistry:
 def types_among(reached: Iterable[Reference]) -> TypeRegistry:
     """Return the message and timer types among the references that `walk` has already found."""
     types: dict[type, None] = {}
+    handled: dict[type, None] = {}
     for reference in reached:
         if isinstance(reference.value, type) and issubclass(reference.value, Message | Timer):
             _add(reference.value, types)
@@ -34,10 +39,26 @@ def types_among(reached: Iterable[Reference]) -> TypeRegistry:
                 check_member(reference.value, "__init__", reference.value.__init__)
             for event in (*reference.value.__ds101_handlers__, *_named_in(reference.value)):
                 _add(event, types)
+            handled |= dict.fromkeys(reference.value.__ds101_handlers__)
     _add_subclasses(types)
-    return TypeRegistry(
-        sorted((cls for cls in types if issubclass(cls, Message | Timer)), key=lambda cls: cls.__name__)
-    )
+    events = sorted(filter(_is_event_type, types), key=lambda cls: cls.__name__)
+    return TypeRegistry(events, candidates=_unnamed_subclasses(handled, types))
+
+
+def _unnamed_subclasses(handled: Iterable[type], named: dict[type, None]) -> list[type]:
+    """Return the subclasses of the handled types that the nodes never name, with the types in their fields.
+
+    `@on(Message)` would add every type in the process. A runtime learns of such a type when a client sends it.
+    """
+    types = named
+    for base in handled:
+        for subclass in () if base in (Message, Timer) else with_subclasses(base):
+            if subclass not in types:
+                with suppress(Mistake):  # An abandoned class with an invalid annotation must not stop the nodes.
+                    extended = dict(types)
+                    _add(subclass, extended, {cls.__name__ for cls in types if _is_event_type(cls)})
+                    types = extended
+    return [cls for cls in types if cls not in named and _is_event_type(cls)]
 
 
 def _named_in(node: type[Node]) -> Iterator[type]:

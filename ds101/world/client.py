@@ -101,7 +101,7 @@ class Client:
         self._engine.check()
         check_known(node, self._engine.nodes)
         check_handled(self._engine.node_class(node), request)
-        self._engine.types.add(type(request))
+        self._engine.add_type(type(request))
 
     def __repr__(self) -> str:
         return f"<client {self.name}>"

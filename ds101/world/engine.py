@@ -57,6 +57,9 @@ class Engine(Protocol):
     def end(self, names: list[str]) -> None:
         """End the named faults, ignoring any that have already ended."""
 
+    def add_type(self, message_type: type[Message]) -> None:
+        """Let the nodes receive a type that a client is about to send, even if their code never names it."""
+
     def next_call(self, client: str) -> str:
         """Return a new address for a call of this client, such as `ada.7`."""
 

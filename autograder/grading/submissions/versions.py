@@ -10,7 +10,7 @@ import msgspec
 from autograder.grading.assignments.source import Source
 from autograder.grading.gradebook.database import RecordedSubmission
 from autograder.grading.submissions.prepare import submission_of
-from ds101.labs.checks_version import FIRST_VERSION
+from ds101.labs.checks_version import FIRST_VERSION, last_stricter_version
 
 MAX_NAMES = 10
 
@@ -62,7 +62,7 @@ def older_notebook_warnings(source: Source, graded: Mapping[str, RecordedSubmiss
             version = notebook_version(submission_of(source, student).notebook or b"")
             if version is None:
                 unknown.append(student)
-            elif version < current:
+            elif version < last_stricter_version(source.lab):
                 older.append(student)
     if not older and not unknown:
         return []

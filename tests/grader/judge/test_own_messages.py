@@ -12,7 +12,7 @@ from autograder.jobs import Limits
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.solution import make_stubs, read_solution
 from ds101 import Message, Mistake, Node, Simulation, Timer, on
-from ds101.labs import lab10
+from ds101.labs import lab10, lab14
 from ds101.labs.checking.export_solution import export_solution
 from ds101.labs.lab10 import Read, Value
 from ds101.labs.specification import find_lab
@@ -86,6 +86,30 @@ def test_annotations_may_contain_forward_references(monkeypatch: pytest.MonkeyPa
         store = make_stubs("lab10", sandboxes.endpoints("check"), ("ConsistentStore",))["ConsistentStore"]
         with Simulation(store, n=1, seed=5) as world:
             assert world.call("n1", Read("x")) == Value("red")
+
+
+UNNAMED_TYPES = """
+from ds101 import Message, Node, on
+from ds101.labs.lab14 import Reply, Request
+
+class Store(Node):
+    @on({base})
+    def take(self, request, client):
+        self.send(client, Reply(type(request).__name__))
+"""
+
+
+@pytest.mark.parametrize("base", ["Request", "Message"])
+def test_a_handler_takes_the_subclasses_that_the_solution_never_names(base, monkeypatch):
+    notebook, outputs = ModuleType("__main__"), []
+    monkeypatch.setitem(sys.modules, "__main__", notebook)
+    monkeypatch.setattr("IPython.display.display", lambda output, **_: outputs.append(output))
+    exec(UNNAMED_TYPES.format(base=base), vars(notebook))
+    export_solution(find_lab("lab14"), {"Store": notebook.Store})
+    with SandboxPool("lab14", {"check": read_solution(outputs[0])}, Limits()) as sandboxes:
+        store = make_stubs("lab14", sandboxes.endpoints("check"), ("Store",))["Store"]
+        with Simulation(store, n=1) as world:
+            assert world.call("n1", lab14.Get("ada", 1, "seat")) == lab14.Reply("Get")
 
 
 class Put(Message):
