@@ -8,6 +8,7 @@
 - student_state.py     the attributes and storage keys that a student sees, without those of a lab
 - constants.py         the globals and class attributes that a node must not change
 - frozen.py            read-only lists, dicts and sets
+- loaded_values.py     the error for changing a value that was read from storage
 - node_validation.py   checks that run when a node class is defined
 - untyped_values.py    the encoding of fields that are annotated with `Any` or `object`
 - field_codecs.py      validation and JSON encoding of message fields

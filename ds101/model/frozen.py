@@ -19,12 +19,13 @@ from enum import Enum
 from typing import Any, NoReturn
 
 from ds101.errors import Mistake
+from ds101.model.loaded_values import explain_refusal
 from ds101.model.state import IMMUTABLE
 
 
 def _raising_methods(*names: str) -> dict[str, Callable[..., NoReturn]]:
     def refuse(self: Any, *_: Any, **__: Any) -> NoReturn:
-        raise Mistake(self.reason)
+        raise Mistake(explain_refusal(self, self.reason))
 
     return dict.fromkeys(names, refuse)
 

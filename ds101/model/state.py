@@ -159,13 +159,17 @@ def find_alias(attributes: Mapping[str, Any], name: str, value: Any) -> str | No
 
 def sets_within(value: Any) -> Iterator[set[Any] | frozenset[Any]]:
     """Yield the sets that a value contains at any depth, except for those inside another set."""
+    return (obj for obj in objects_within(value) if isinstance(obj, set | frozenset))
+
+
+def objects_within(value: Any) -> Iterator[Any]:
+    """Yield the containers and other compound objects in a value, including itself, without looking inside sets."""
     stack, seen = [value], set()
     while stack:
         obj = stack.pop()
         if isinstance(obj, (_SIMPLE, _CODE)) or id(obj) in seen:
             continue
         seen.add(id(obj))
-        if isinstance(obj, set | frozenset):
-            yield obj
-        else:
+        yield obj
+        if not isinstance(obj, set | frozenset):
             stack += _parts(obj)

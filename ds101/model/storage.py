@@ -20,6 +20,7 @@ import cloudpickle
 
 from ds101.errors import Mistake
 from ds101.model.frozen import freeze, is_frozen
+from ds101.model.loaded_values import read_only_message
 from ds101.model.pickler import dumps, dumps_if_plain
 from ds101.model.state import check_copyable
 
@@ -61,14 +62,14 @@ class Storage(MutableMapping[str, Any]):
     def __getitem__(self, key: str) -> Any:
         if key in self._read:
             return self._read[key]
-        value = freeze(cloudpickle.loads(self._saved[key]), _read_only_message(key))
+        value = freeze(cloudpickle.loads(self._saved[key]), read_only_message(key))
         if is_frozen(value):
             self._read[key] = value
         return value
 
     def get(self, key: str, default: Any = None) -> Any:
         """Return the stored value, or a read-only copy of `default` if the key is missing."""
-        return self[key] if key in self._saved else freeze(default, _read_only_message(key))
+        return self[key] if key in self._saved else freeze(default, read_only_message(key))
 
     def setdefault(self, key: str, default: Any = None) -> Any:
         """Store `default` if the key is missing, and return the stored value."""
@@ -94,7 +95,3 @@ class Storage(MutableMapping[str, Any]):
 
     def __repr__(self) -> str:
         return f"Storage({dict(self)!r})"
-
-
-def _read_only_message(key: str) -> str:
-    return f"self.storage[{key!r}] can't be changed in place. Modify a copy, and assign it to the key."
