@@ -299,14 +299,14 @@ def import_grades(
     files: Annotated[list[Path], typer.Argument(help="CSV files that the page of `ds101 answers` has saved.")],
     yes: Annotated[bool, typer.Option("--yes", "-y", help="Save the grades without asking.")] = False,
     overwrite: Annotated[
-        bool, typer.Option("--overwrite", help="Also replace the points and comments of other graders.")
+        bool, typer.Option("--overwrite", help="Replace the points and comments of other graders.")
     ] = False,
 ) -> None:
     """Import the points and comments for written answers.
 
     The command shows what would change before it saves anything.
 
-    The exit status is 1 if a row was refused, or if you did not confirm the changes.
+    The exit status is 1 if a row was refused, if graders disagree on a grade, or if you did not confirm the changes.
     """
     from autograder.grading.course import open_course
     from autograder.grading.reports.grade_import import import_grades as import_files

@@ -83,7 +83,7 @@ def read_table(path: Path, columns: Collection[str], aliases: Mapping[str, str])
         OSError: The file cannot be read.
         CourseError: The file is too large, is not CSV, or is malformed.
     """
-    text, guessed = _read_text(path)
+    text, guessed = read_text(path)
     lines = io.StringIO(text, newline=None).readlines()
     names = {**{column: column for column in columns}, **aliases}
     start, delimiter = _find_header(lines, names)
@@ -145,7 +145,7 @@ def reject_misspelled_columns(file: str, table: Table, columns: Collection[str])
             )
 
 
-def _read_text(path: Path) -> tuple[str, bool]:
+def read_text(path: Path) -> tuple[str, bool]:
     """Return the text of a file, and whether its encoding had to be guessed."""
     with path.open("rb") as file:
         content = file.read(MAX_BYTES + 1)

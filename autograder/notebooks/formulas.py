@@ -11,11 +11,12 @@ import secrets
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from html import escape, unescape
+from typing import ClassVar
 from urllib.parse import unquote
 from xml.etree import ElementTree
 
 from latex2mathml.converter import convert_to_element
-from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath
+from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath, MathInlineParser
 
 MAX_FORMULA = 10_000  # characters
 MAX_MARKDOWN = 30_000  # characters; a longer cell is shown as plain text, because parsing can take quadratic time
@@ -38,6 +39,19 @@ ENTITY = re.compile(r"&#?\w{1,10};")
 # latex2mathml does not know these environments. It would show their alignment characters as text.
 ALIGNED = re.compile(r"\\(begin|end)\{(?:aligned|eqnarray\*?|gather\*?|gathered)\}")
 MARKUP = re.compile(r"(<[^>]*>)")
+# A formula between single dollar signs. Jupyter's own pattern would also take the words between two prices for one.
+INLINE_FORMULA = r"""(?x:
+    (?<![$\\]) \$
+    (?! (?<=\d\$) [\s.,;:)] )            # not the sign after an amount, as in "10$ or"
+    (?! \d [^$\\]* [\s(] \$ [^\s.,;:)] )  # not an amount before a real formula, as in "$10 for $n$"
+    (?! [ ]\d [^$\\]* \$ [ ]\d )         # not two amounts with spaces, as in "$ 10 or $ 20"
+    (?P<math_inline_tex> (?s: \\. | [^$\\] )+ )
+    \$ (?!\d)                            # not the sign before an amount, as in "or $20"
+)"""
+
+
+class _InlineParser(MathInlineParser):
+    SPECIFICATION: ClassVar[dict[str, str]] = {**MathInlineParser.SPECIFICATION, "inline_math_tex": INLINE_FORMULA}
 
 
 class _Renderer(IPythonRenderer):
@@ -94,7 +108,7 @@ def render(markdown: str, clean: Callable[[str], str], images: Mapping[str, Mapp
     html = f'<pre style="white-space:pre-wrap">{escape(_unescape(markdown))}</pre>'
     if len(markdown) <= MAX_MARKDOWN and len(MATH_OPENER.findall(markdown)) <= MAX_OPENERS:
         with suppress(Exception):  # For example, deeply nested markup raises RecursionError.
-            html = str(MarkdownWithMath(renderer=renderer).render(markdown))
+            html = str(MarkdownWithMath(renderer=renderer, inline=_InlineParser()).render(markdown))
     placeholder = re.compile(rf"{renderer.secret}x(\d+)x")
     pieces = MARKUP.split(clean(html))  # Text and tags alternate. A formula inside a tag is dropped.
     return "".join(

@@ -54,10 +54,15 @@ def sanitize_outputs(notebook: NotebookNode) -> NotebookNode:
     safe.get("metadata", {}).pop("widgets", None)
     for cell in safe.cells:
         if cell.cell_type == "code":
-            cell.outputs = [from_dict(_sanitize(output)) for output in cell.get("outputs") or []]
+            cell.outputs = [sanitize_output(output) for output in cell.get("outputs") or []]
         if "attachments" in cell:
             cell.attachments = from_dict(attached_pictures(cell.attachments))
     return safe
+
+
+def sanitize_output(output: NotebookNode) -> NotebookNode:
+    """Return a copy of one output that has no active content."""
+    return from_dict(_sanitize(output))
 
 
 def _sanitize(output: NotebookNode) -> dict[str, Any]:

@@ -5,16 +5,16 @@ Both refer to nbgrader's rows by their random IDs, which survive regrading and t
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from random import SystemRandom
 from typing import NamedTuple
 
-from nbgrader.api import SubmittedAssignment
+from nbgrader.api import Grade, SubmittedAssignment, SubmittedNotebook
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from autograder.grading.gradebook.database import IMPORTED_GRADES, SUBMISSION_NUMBERS, now
+from autograder.grading.gradebook.database import IMPORTED_GRADES, SUBMISSION_NUMBERS
 from autograder.grading.gradebook.groups import Partners
 
 
@@ -27,6 +27,18 @@ class Entry(NamedTuple):
     version: str
     graded: datetime | None  # UTC, by the grader's clock; None if the row was filled in with a spreadsheet
     file: str
+
+    @property
+    def author(self) -> str:
+        """The grader's name in the form in which names are compared."""
+        return self.grader.casefold()
+
+
+class Import(NamedTuple):
+    """The entries that counted for one grade after an import, which include those that other graders made earlier."""
+
+    time: datetime  # UTC
+    entries: list[Entry]
 
 
 def submission_numbers(
@@ -53,16 +65,38 @@ def submission_numbers(
     return {student: group_number(student) for student in numbers}
 
 
-def latest_entries(session: Session, lab: str) -> dict[str, tuple[datetime, Entry]]:
-    """Return the time and the content of the latest import of each of a lab's grades, by nbgrader's ID."""
+def agreed_points(entries: Iterable[Entry]) -> float | None:
+    """Return the points that all entries give, or None if they disagree or there are none."""
+    points = {entry.points for entry in entries}
+    return points.pop() if len(points) == 1 else None
+
+
+def imports_of(session: Session, lab: str) -> dict[str, list[Import]]:
+    """Return the imports of each of a lab's grades, oldest first, by nbgrader's ID."""
     query = select(IMPORTED_GRADES).where(IMPORTED_GRADES.c.lab == lab).order_by(IMPORTED_GRADES.c.id)
-    return {
-        row.grade: (row.imported, Entry(row.grader, row.points, row.comment, row.version, row.graded, row.file))
-        for row in session.execute(query)
-    }
+    imports: dict[str, list[Import]] = {}
+    for row in session.execute(query):
+        earlier = imports.setdefault(row.grade, [])
+        if not earlier or earlier[-1].time != row.imported:
+            earlier.append(Import(row.imported, []))
+        earlier[-1].entries.append(Entry(row.grader, row.points, row.comment, row.version, row.graded, row.file))
+    return imports
 
 
-def record_entry(session: Session, entry: Entry, *, grade: str, lab: str, student: str, question: str) -> None:
-    """Append an imported grade to the log. Earlier imports of the same grade stay in it."""
+def record_import(session: Session, imported: Import, *, grade: str, lab: str, student: str, question: str) -> None:
+    """Append an import to the log. Earlier imports of the same grade stay in it."""
     subject = {"grade": grade, "lab": lab, "student": student, "question": question}
-    session.execute(IMPORTED_GRADES.insert().values(**subject, **entry._asdict(), imported=now()))
+    for entry in imported.entries:
+        session.execute(IMPORTED_GRADES.insert().values(**subject, **entry._asdict(), imported=imported.time))
+
+
+def questions_with_imported_comments(session: Session, lab: str, student: str, notebook: str) -> set[str]:
+    """Return the cells of a student's notebook for which a comment has come from the grading page."""
+    commented = select(IMPORTED_GRADES.c.grade).where(IMPORTED_GRADES.c.comment != "")
+    grades = session.scalars(
+        select(Grade)
+        .join(SubmittedNotebook, Grade.notebook_id == SubmittedNotebook.id)
+        .join(SubmittedAssignment, SubmittedNotebook.assignment_id == SubmittedAssignment.id)
+        .where(SubmittedAssignment.student_id == student, Grade.id.in_(commented))
+    )
+    return {grade.name for grade in grades if (grade.assignment.name, grade.notebook.name) == (lab, notebook)}

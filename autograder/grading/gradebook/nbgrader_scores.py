@@ -15,6 +15,7 @@ from nbgrader.utils import compute_checksum, determine_grade, is_task
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from autograder.grading.assignments.edits import compare, is_written
 from autograder.grading.assignments.source import Source
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import Gradebook, open_gradebook
@@ -100,6 +101,7 @@ def write_grades(
     by_name = {question_grade.grade_id: question_grade for question_grade in question_grades}
     checks = {question.grade_id for question in source.questions}
     cells = _known_cells(written) if written is not None else {}
+    blank = _blank_answers(written, source.released) if written is not None else set()
     unread = None if written is None else 0.0
     for grade in submitted.grades:
         name = grade.cell.name
@@ -107,6 +109,8 @@ def write_grades(
             _score(grade, by_name[name].points, same)
         elif (name in review_reasons and name not in checks) or is_task(source.released_cells[name]):
             _score(grade, None, same)
+        elif name in blank:
+            _score(grade, 0.0, same)
         elif name not in checks:
             _score(grade, determine_grade(cells[name])[0] if name in cells else unread, same)
     hold_reasons = _reasons(source, by_name)
@@ -115,7 +119,7 @@ def write_grades(
         remarks = (
             [review_reasons[name]]
             if name in review_reasons
-            else _automatic_comment(cells.get(name), written is not None)
+            else _automatic_comment(cells.get(name), written is not None, name in blank)
         )
         comment.auto_comment = database_text(" ".join([*remarks, *hold_reasons.get(name, [])])) or None
 
@@ -154,11 +158,30 @@ def _known_cells(notebook: NotebookNode) -> Cells:
     return {name: cell for name, cell in named if name}
 
 
-def _automatic_comment(cell: NotebookNode | None, was_read: bool) -> list[str]:
+def _blank_answers(notebook: NotebookNode, released: NotebookNode) -> set[str]:
+    """Return the written answers that are empty. nbgrader recognizes only an untouched placeholder."""
+    originals = _known_cells(released)
+    blank = set()
+    for name, cell in _known_cells(notebook).items():
+        settings = originals[name].metadata.nbgrader if name in originals else {}
+        if not (settings.get("solution") and settings.get("grade")) or is_written(cell, originals[name]):
+            continue
+        # Text from other cells has been gathered into its answer cell, but code has to stay where it runs.
+        if cell.cell_type != "code" or not _has_own_cells(notebook, released):
+            blank.add(name)
+    return blank
+
+
+def _has_own_cells(notebook: NotebookNode, released: NotebookNode) -> bool:
+    edits = (compare(cell, released) for cell in notebook.cells)
+    return any(edit.added and not edit.from_lab for edit in edits)
+
+
+def _automatic_comment(cell: NotebookNode | None, was_read: bool, is_blank: bool) -> list[str]:
     if cell is None:
         return ["This cell is missing."] if was_read else []
     unchanged = cell.metadata.nbgrader.get("checksum") == compute_checksum(cell) and not is_task(cell)
-    return ["No response."] if unchanged else []
+    return ["No response."] if unchanged or is_blank else []
 
 
 def _reasons(source: Source, question_grades: dict[str, QuestionGrade]) -> dict[str, list[str]]:

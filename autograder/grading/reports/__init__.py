@@ -3,12 +3,15 @@
 - tables.py               the tables that `ds101 grade` prints
 - feedback.py             `ds101 feedback`
 - feedback_summary.py     names the tasks in the summary of a feedback page
+- feedback_comments.py    shows a grader's comment as plain text or as Markdown
 - report.py               `ds101 report`
 - public_solutions.py     finds copies of the reference solution and of the alternative solutions
 - similarity.py           finds similar solutions
 - written_answers.py      reads the manually graded questions and their answers
 - answers.py              `ds101 answers`, which writes the grading page
+- answer_outputs.py       shows the outputs of an answer's code cells on that page
 - grade_files.py          reads the CSV files that the grading page saves
+- grade_merge.py          combines those rows with earlier imports, and holds a grade if graders disagree
 - grade_import.py         `ds101 import-grades`
 - pages.py                writes the report and the answers page from their templates
 """

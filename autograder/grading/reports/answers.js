@@ -1,4 +1,4 @@
-// The grading page: entering grades, keeping them in the browser, and saving them as CSV for grade_files.py.
+// The grading page: entering grades, and keeping them in the browser and in a file. It follows grade_file.js.
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 const MAX_EXCERPT = 2000; // characters of an answer in the CSV file
@@ -6,10 +6,6 @@ const PARAGRAPH_BREAK = "\n\n";
 // Browsers may give all local files the same storage. Each grade has its own key, which holds the answer's random ID.
 // Labs and courses therefore never collide, two tabs cannot erase each other's work, and a new page finds old grades.
 const GRADE_KEY = "ds101-grade:";
-// The same places as FORMULA_START in spreadsheet.py.
-const FORMULA_START = /(?:^|(?<=[,;|\t\r\n]))(?=[\s"]*[-=+@－＝＋＠])|(?<= )(?="*[-=+@－＝＋＠]\S)/g;
-// Text that a spreadsheet may convert, such as "1/2", "TRUE" or "May 3".
-const CONVERTIBLE = /^(?:[^\p{L}']|(?:true|false)$|\p{L}+\W*\d[\d\W]*$)/iu;
 
 const element = (id) => document.getElementById(id);
 const { lab, title } = document.body.dataset;
@@ -20,7 +16,6 @@ const answers = questions.flatMap((question) => question.answers);
 let currentQuestion = questions[0];
 let currentAnswer;
 let graderName = "";
-let hasUnsavedGrades = false;
 
 function readQuestion(section, index) {
   const question = {
@@ -62,7 +57,6 @@ function loadEntry(answer) {
 
 function storeEntry(answer, entry) {
   answer.entry = entry;
-  hasUnsavedGrades = true;
   store(GRADE_KEY + answer.id, entry);
 }
 
@@ -86,13 +80,27 @@ function isGraded(answer) {
   return hasValidPoints(answer) && Boolean(answer.entry || !answer.review);
 }
 
+/** Return whether an entry exists only in this browser, which may delete it, as a private window does. */
+function isUnsaved(answer) {
+  const { entry } = answer;
+  if (!entry || entry.isSaved) {
+    return false;
+  }
+  const isInGradebook = entry.points === answer.points && entry.comment === answer.comment;
+  return !isInGradebook || (Boolean(answer.review) && entry.points !== "");
+}
+
 function recordInput() {
+  const points = element("points").value.trim();
+  const time = new Date().toISOString();
+  const before = currentAnswer.entry;
   storeEntry(currentAnswer, {
     version: currentAnswer.version,
-    points: element("points").value.trim(),
+    points,
     comment: element("comment").value,
     grader: graderName,
-    time: new Date().toISOString(),
+    time,
+    pointsTime: (before?.points === points && before.pointsTime) || time,
   });
   showProgress();
   showStatus();
@@ -107,8 +115,9 @@ function changeGrader() {
   const question = `Change the name on the grades that ${previousName} entered, too?`;
   if (graderName && entered.length > 0 && (!previousName || confirm(question))) {
     for (const answer of entered) {
-      storeEntry(answer, { ...answer.entry, grader: graderName });
+      storeEntry(answer, { ...answer.entry, grader: graderName, isSaved: false });
     }
+    showProgress();
   }
 }
 
@@ -160,6 +169,8 @@ function showProgress() {
   const graded = answers.filter(isGraded).length;
   Object.assign(element("total").querySelector("progress"), { max: answers.length || 1, value: graded });
   element("total").querySelector("span").textContent = `${graded} of ${answers.length} graded`;
+  const unsaved = answers.filter(isUnsaved).length;
+  element("unsaved").textContent = unsaved ? `${unsaved} not saved in a file` : "";
 }
 
 function statusOf(answer) {
@@ -212,6 +223,11 @@ function showQuestion(question) {
   show(question.answers.find((answer) => !isGraded(answer)) ?? question.answers[0], question);
 }
 
+function showFirstUngraded() {
+  const first = answers.find((answer) => !isGraded(answer)) ?? answers[0];
+  show(first, first?.question ?? questions[0]);
+}
+
 function move(steps) {
   show(answers[answers.indexOf(currentAnswer) + steps] ?? currentAnswer);
 }
@@ -253,33 +269,31 @@ function handleEntryKey(event) {
 
 // The CSV file
 
-function asText(value) {
-  const escaped = value.replace(FORMULA_START, "'");
-  return CONVERTIBLE.test(escaped) ? `'${escaped}` : escaped;
-}
-
-/** Return a copy of the grader's text that no spreadsheet or encoding changes. */
-function backupOf(grader, comment) {
-  const bytes = new TextEncoder().encode(JSON.stringify([grader, comment]));
-  return `b-${btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))}`;
+function excerptOf(answer) {
+  const work = answer.article.querySelector(".student-work").cloneNode(true);
+  for (const outputs of work.querySelectorAll(".outputs")) {
+    outputs.remove();
+  }
+  return work.textContent.replace(/\s+/g, " ").trim().slice(0, MAX_EXCERPT);
 }
 
 function rowOf(answer) {
-  const { points = "", comment = "", time = "" } = answer.entry ?? {};
+  const { points = "", comment = "", time = "", pointsTime = "", backup } = answer.entry ?? {};
   const grader = answer.entry?.grader || graderName;
+  const number = points && hasValidPoints(answer) ? String(Number(points.replace(",", "."))) : "";
   return {
     lab: asText(lab),
     question: asText(answer.question.name),
     answer_id: answer.id,
     ...(answer.student ? { student: asText(answer.student) } : {}),
-    points: points && hasValidPoints(answer) ? String(Number(points.replace(",", "."))) : asText(points),
+    points: number || asText(points),
     max_points: String(answer.question.maximum),
     comment: asText(comment),
     grader: asText(grader),
     graded_at: time,
-    answer: asText(answer.article.textContent.replace(/\s+/g, " ").trim().slice(0, MAX_EXCERPT)),
+    answer: asText(excerptOf(answer)),
     version: answer.version,
-    backup: backupOf(grader, comment),
+    backup: backup || backupOf(grader, comment, number, pointsTime),
   };
 }
 
@@ -290,19 +304,71 @@ function saveCsv() {
     element("grader").focus();
     return;
   }
-  const rows = answers.map(rowOf);
-  const quoted = (cell) => `"${cell.replaceAll('"', '""')}"`;
-  const lines = [Object.keys(rows[0]), ...rows.map((row) => Object.values(row).map(quoted))];
-  // Without the byte order mark, Excel would not read the file as UTF-8.
-  const text = `\ufeff${lines.map((cells) => cells.join(",")).join("\r\n")}\r\n`;
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([text], { type: "text/csv" }));
+  link.href = URL.createObjectURL(new Blob([formatCsv(answers.map(rowOf))], { type: "text/csv" }));
   link.download = `${title}-${graderName.replace(/[^\p{L}\p{N}]+/gu, "-")}.csv`;
   link.click();
-  hasUnsavedGrades = false;
+  for (const answer of answers.filter((candidate) => candidate.entry)) {
+    storeEntry(answer, { ...answer.entry, isSaved: true });
+  }
+  showProgress();
   const ungraded = answers.filter((answer) => !isGraded(answer)).length;
   element("status").textContent = `Downloading ${link.download}. Answers without valid points: ${ungraded}.`;
   element("points").focus();
+}
+
+/** Return whether this browser has work on an answer that an entry from a file must not replace. */
+function hasNewerEntry(answer, entry) {
+  const own = answer.entry;
+  if (!own || !(own.points || own.comment)) {
+    return false;
+  }
+  const isOtherGrader = own.grader && own.grader.toLowerCase() !== entry.grader.toLowerCase();
+  // A row without a time was filled in with a spreadsheet, so it may be older or newer.
+  const isNewer = entry.time ? own.time > entry.time : !own.isSaved;
+  return isOtherGrader || isNewer;
+}
+
+/** Add the entries from a file, and return a message that accounts for all of them. */
+function addEntries(entries) {
+  const counts = { "Grades loaded": 0 };
+  const byId = new Map(answers.map((answer) => [answer.id, answer]));
+  for (const [id, entry] of entries) {
+    const answer = byId.get(id);
+    let outcome = "Grades loaded";
+    if (!answer) {
+      outcome = "Skipped because their answers are not on this page";
+    } else if (hasNewerEntry(answer, entry)) {
+      outcome = "Skipped because this browser has a newer grade, or another grader's";
+    } else if (entry.version === answer.version) {
+      storeEntry(answer, entry);
+    } else {
+      outcome = "To grade again because their answers have changed";
+      answer.outdatedEntry = entry;
+    }
+    counts[outcome] = (counts[outcome] ?? 0) + 1;
+  }
+  const sentences = Object.entries(counts).map(([outcome, count]) => `${outcome}: ${count}.`);
+  return sentences.join(" ");
+}
+
+async function openCsv() {
+  const [file] = element("file").files;
+  let message;
+  try {
+    const entries = await readGradeFile(file);
+    message = addEntries(entries);
+    if (!graderName && entries.length > 0) {
+      element("grader").value = entries[0][1].grader;
+      changeGrader();
+    }
+  } catch (error) {
+    message = `${file.name} cannot be read. ${error.message}`;
+  }
+  element("file").value = ""; // Otherwise, choosing the same file again would do nothing.
+  showProgress();
+  showFirstUngraded();
+  element("status").textContent = message;
 }
 
 function addListeners() {
@@ -313,6 +379,8 @@ function addListeners() {
   element("next").addEventListener("click", () => move(1));
   element("next-ungraded").addEventListener("click", showNextUngraded);
   element("save").addEventListener("click", saveCsv);
+  element("open").addEventListener("click", () => element("file").click());
+  element("file").addEventListener("change", openCsv);
   element("grader").addEventListener("change", changeGrader);
   element("grader").addEventListener("keydown", (event) => {
     if (event.key === "Enter" && !event.isComposing) {
@@ -339,7 +407,7 @@ function addListeners() {
     }
   });
   window.addEventListener("beforeunload", (event) => {
-    if (hasUnsavedGrades && !element("storage-warning").hidden) {
+    if (answers.some(isUnsaved)) {
       event.preventDefault();
     }
   });
@@ -350,11 +418,11 @@ function start() {
   store(graderKey, graderName); // This shows the warning at once if storage is unavailable.
   element("grader").value = graderName;
   element("save").disabled = answers.length === 0;
+  element("open").disabled = answers.length === 0;
   answers.forEach(loadEntry);
   addListeners();
   showProgress();
-  const first = answers.find((answer) => !isGraded(answer)) ?? answers[0];
-  show(first, first?.question ?? questions[0]);
+  showFirstUngraded();
   if (!graderName) {
     element("grader").focus();
   }

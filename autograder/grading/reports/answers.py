@@ -9,6 +9,7 @@ import re
 from base64 import b64encode
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from hashlib import sha256
 from html import escape
 from pathlib import Path
@@ -17,18 +18,22 @@ from typing import Any
 from nbformat import NotebookNode
 
 from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.gradebook.grader_records import agreed_points
+from autograder.grading.reports.answer_outputs import outputs_html, read_outputs
 from autograder.grading.reports.pages import write_page
 from autograder.grading.reports.written_answers import Answer, Question, read_questions
 from autograder.grading.submissions.written import COMBINED, COPIED, IN_FILE, MISSING, MOVED
 from autograder.notebooks.formulas import render
 from autograder.notebooks.html import sanitize_html
 
-SCRIPT = Path(__file__).with_name("answers.js")
+SCRIPTS = ("grade_file.js", "answers.js")  # They are joined in this order.
 UNREADABLE = (
     "The graded notebooks of {students} are missing or damaged, so their answers are not shown. "
     "Regrade them with `ds101 grade {lab} --student NAME`."
 )
 PRIVATE_NOTICE = "There was a problem with this submission. Your instructor can see the details in formgrader."
+
+Outputs = dict[str, list[NotebookNode]]  # by cell ID
 
 
 @dataclass(frozen=True)
@@ -72,12 +77,12 @@ def write_answers(
     for question in questions:
         if question.name in options.questions or not options.questions:
             answers = [answer for answer in question.answers if answer.number % share_count == share - 1]
-            views.append(_question_view(question, answers, options))
+            views.append(_question_view(question, answers, options, partial(_outputs_of, course, lab)))
     # Each selection has its own file name, so that one grader's page does not replace another's.
     labels = [re.sub(r"[^\w-]", "-", question) for question in sorted(set(options.questions))]
     labels += [f"{share}of{share_count}"] if options.share else []
     title = "-".join([short_name(lab), "answers", *labels])
-    script = SCRIPT.read_text(encoding="utf-8")
+    script = "\n".join(Path(__file__).with_name(name).read_text(encoding="utf-8") for name in SCRIPTS)
     return write_page(
         "answers.html.j2",
         output or course.root / f"marks-{title}.html",
@@ -98,7 +103,15 @@ def _parse_share(text: str) -> tuple[int, int]:
     return int(match[1]), int(match[2])
 
 
-def _question_view(question: Question, answers: list[Answer], options: PageOptions) -> dict[str, Any]:
+def _outputs_of(course: Course, lab: str, answer: Answer) -> Outputs:
+    if all(cell.cell_type != "code" for cell in answer.cells):
+        return {}
+    return read_outputs(course.folder("autograded") / answer.grades[0].student / lab / f"{answer.notebook}.ipynb")
+
+
+def _question_view(
+    question: Question, answers: list[Answer], options: PageOptions, outputs_of: Callable[[Answer], Outputs]
+) -> dict[str, Any]:
     # The IDs are random, so this order says nothing about the students, and it is different for each question.
     ordered = sorted(answers, key=lambda answer: answer.ids[0])
     return {
@@ -109,37 +122,43 @@ def _question_view(question: Question, answers: list[Answer], options: PageOptio
         "text": render(question.text, sanitize_html, question.images),
         "mark_scheme": render(question.mark_scheme, sanitize_html),
         "model": _html(question.model) if options.model_answers and question.model else "",
-        "answers": [_answer_view(answer, options) for answer in ordered],
+        "answers": [_answer_view(answer, options, outputs_of(answer)) for answer in ordered],
     }
 
 
-def _answer_view(answer: Answer, options: PageOptions) -> dict[str, Any]:
-    cells = answer.cells if options.names else [_without_names(cell, answer.identifiers) for cell in answer.cells]
+def _answer_view(answer: Answer, options: PageOptions, outputs: Outputs) -> dict[str, Any]:
+    mask = partial(_without_names, [] if options.names else answer.identifiers)
+    shown = (
+        _html(NotebookNode(cell, source=mask(cell.source))) + outputs_html(outputs.get(cell.id, []), mask)
+        for cell in answer.cells
+    )
     grade = next((grade for grade in answer.grades if grade.points is not None), answer.grades[0])
+    standing = answer.standing_entries
     return {
         "id": answer.ids[0],
         "version": answer.version,
-        "html": "".join(map(_html, cells)),
+        "html": "".join(shown),
         "authors": answer.authors if options.names else "",
         "notice": grade.notice if options.names else _anonymous_notice(grade.notice),
         "grade": grade,
-        "source": _source_of(grade.points, answer),
+        "source": _source_of(answer),
+        "disagreement": standing if agreed_points(standing) is None else [],
     }
 
 
-def _source_of(points: float | None, answer: Answer) -> str:
+def _source_of(answer: Answer) -> str:
     """Say who gave the points that the gradebook holds, and when."""
-    entry = answer.last_entry
-    if entry is None or entry.points != points:
-        return "in formgrader"
-    return f"by {entry.grader} on {entry.graded:%Y-%m-%d at %H:%M} UTC" if entry.graded else f"by {entry.grader}"
+    sources = [
+        f"by {entry.grader} on {entry.graded:%Y-%m-%d at %H:%M} UTC" if entry.graded else f"by {entry.grader}"
+        for entry in answer.last_entries
+    ]
+    return " and ".join(sources) if sources and answer.is_as_imported else "in formgrader"
 
 
-def _without_names(cell: NotebookNode, identifiers: list[str]) -> NotebookNode:
-    source = cell.source
+def _without_names(identifiers: list[str], text: str) -> str:
     for identifier in sorted(identifiers, key=len, reverse=True):
-        source = re.sub(rf"(?i)(?<![^\W_]){re.escape(identifier)}(?![^\W_])", "[student]", source)
-    return NotebookNode(cell, source=source)
+        text = re.sub(rf"(?i)(?<![^\W_]){re.escape(identifier)}(?![^\W_])", "[student]", text)
+    return text
 
 
 def _anonymous_notice(notice: str) -> str:

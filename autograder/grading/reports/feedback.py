@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import logging
 import os
+from collections.abc import Collection
 from contextlib import suppress
 from glob import escape, glob
 from pathlib import Path
-from typing import Any
 
-from nbformat import NotebookNode
 from nbgrader.api import SubmittedAssignment
 from nbgrader.converters import GenerateFeedback
 from nbgrader.converters.base import NbGraderException
 from nbgrader.coursedir import CourseDirectory
-from nbgrader.preprocessors import NbGraderPreprocessor
 from rich.console import Console
 from rich.table import Column, Table
 from traitlets.config import Config
@@ -24,9 +22,9 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import open_gradebook
 from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.nbgrader_scores import refresh_penalties, submissions_of
+from autograder.grading.reports.feedback_comments import CommentFormatter
 from autograder.grading.reports.tables import format_points, plain
 from autograder.grading.submissions.staleness import stale_warnings
-from autograder.notebooks.sanitize import escape_unknown_tags
 
 NOT_FINAL = "Grades that are not final yet: {}. Parts that need manual review count as 0, here and in the feedback."
 
@@ -41,8 +39,8 @@ def feedback(course: Course, name: str, out: Console) -> bool:
         return all(submission.student_id in pages for submission in submissions_of(session, lab))
 
 
-def write_pages(course: Course, lab: str, out: Console) -> dict[str, list[Path]]:
-    """Generate and list the pages of a lab, one for each notebook.
+def write_pages(course: Course, lab: str, out: Console, only: Collection[str] = ()) -> dict[str, list[Path]]:
+    """Generate and list the pages of a lab, one for each notebook, for all students or `only` for some.
 
     Returns:
         The pages of each student for whom all were written. None is left over from an earlier run.
@@ -50,13 +48,13 @@ def write_pages(course: Course, lab: str, out: Console) -> dict[str, list[Path]]
     with open_gradebook(course) as book:
         refresh_penalties(book, lab)
         with book.transaction() as session:
-            submissions = submissions_of(session, lab)
+            submissions = [row for row in submissions_of(session, lab) if not only or row.student_id in only]
             students = [submission.student_id for submission in submissions]
             scores = {submission.student_id: _score_and_penalty(submission) for submission in submissions}
             held = sum(submission.needs_manual_grade for submission in submissions)
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
-    converted = _generate(course, lab)
+    converted = _generate(course, lab, only)
     columns = (Column(header, overflow="fold") for header in ("Student", "Score", "Penalty", "Feedback"))
     table = Table(*columns, title=lab, title_justify="left")
     folder, names = course.folder("feedback"), course.notebook_names(lab)
@@ -79,19 +77,11 @@ def _score_and_penalty(submission: SubmittedAssignment) -> tuple[str, str]:
     return format_points(float(submission.score or 0.0) - penalty), format_points(penalty)
 
 
-class _EscapeComments(NbGraderPreprocessor):
-    """A preprocessor that keeps text such as ``List<int>`` in a grader's comment visible."""
-
-    def preprocess_cell(self, cell: NotebookNode, resources: Any, index: int) -> tuple[NotebookNode, Any]:
-        if comment := cell.metadata.get("nbgrader", {}).get("comment"):
-            cell.metadata.nbgrader.comment = escape_unknown_tags(comment)
-        return cell, resources
-
-
 class _Generator(GenerateFeedback):
     """A converter that escapes folder names. nbgrader treats them as glob patterns, and so misses `ada [she]`."""
 
     converted: list[Path]
+    only: Collection[str]
 
     def convert_single_notebook(self, notebook_filename: str) -> None:
         super().convert_single_notebook(notebook_filename)
@@ -99,11 +89,12 @@ class _Generator(GenerateFeedback):
 
     def init_notebooks(self) -> None:
         folders = glob(self._format_source(self.coursedir.assignment_id, self.coursedir.student_id))
+        folders = [folder for folder in folders if not self.only or Path(folder).parent.name in self.only]
         self.assignments = {folder: glob(f"{escape(folder)}/*.ipynb") for folder in folders}
 
 
-def _generate(course: Course, lab: str) -> set[Path]:
-    """Generate all pages, and return their paths. nbgrader skips a notebook that it cannot convert."""
+def _generate(course: Course, lab: str, only: Collection[str]) -> set[Path]:
+    """Generate the pages, and return their paths. nbgrader skips a notebook that it cannot convert."""
     config = Config(course.config)
     config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
     silent_log = logging.getLogger("ds101.feedback")
@@ -112,8 +103,10 @@ def _generate(course: Course, lab: str) -> set[Path]:
     directory = CourseDirectory(config=config, log=silent_log)
     with quiet():
         converter = _Generator(coursedir=directory, config=config, log=silent_log)
-        converter.force, converter.converted = True, []
-        converter.preprocessors = [*converter.preprocessors, _EscapeComments]
+        converter.force = True
+        converter.converted = []
+        converter.only = only
+        converter.preprocessors = [*converter.preprocessors, CommentFormatter]  # for a course with its own exporter
         with suppress(NbGraderException):  # The table shows which pages are missing.
             converter.start()
     pages = (

@@ -10,6 +10,8 @@ from typing import Any
 from nbconvert.exporters import HTMLExporter
 from nbformat import NotebookNode
 
+from autograder.grading.reports.feedback_comments import CommentFormatter
+
 SUMMARY = re.compile(r'<div id="toc">.*?</div>', re.DOTALL)
 LINK = re.compile(r'<a href="#(?P<target>[^"]*)">(?P<kind>[^<]*)</a>')
 HEADING = re.compile(r"^#{1,6}[ \t]+(.{1,200})$", re.MULTILINE)
@@ -19,9 +21,14 @@ CODE_BLOCK = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 class FeedbackExporter(HTMLExporter):
     """An exporter that changes the summary after rendering, because nbgrader's template has no block for it."""
 
+    _formats_comments = False
+
     def from_notebook_node(  # type: ignore[override]
         self, nb: NotebookNode, resources: dict[str, Any] | None = None, **kwargs: Any
     ) -> tuple[str, dict[str, Any]]:
+        if not self._formats_comments:  # It must follow the preprocessor with which nbgrader adds the comments.
+            self.register_preprocessor(CommentFormatter, enabled=True)
+            self._formats_comments = True
         titles = task_titles(nb)
         page, resources = super().from_notebook_node(nb, resources, **kwargs)
 

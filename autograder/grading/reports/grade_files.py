@@ -1,7 +1,8 @@
 """Read the CSV files that the grading page saves, also after a spreadsheet has saved them again.
 
 A spreadsheet may change line breaks, or replace the characters that its encoding lacks. The page therefore adds an
-ASCII backup of each row's grader and comment. The backup is used unless someone has edited the visible text.
+ASCII backup of each row's grader and comment. The backup is used unless someone has edited the visible text. It also
+holds the points and the time at which they were entered, which show whether a row was corrected in a spreadsheet.
 """
 
 from __future__ import annotations
@@ -16,10 +17,18 @@ from typing import NamedTuple
 
 from autograder.grading.course import CourseError
 from autograder.grading.gradebook.grader_records import Entry
-from autograder.grading.spreadsheet import FORMULA_SIGN, INVISIBLE, column_key, read_table
+from autograder.grading.gradebook.score_validation import database_text
+from autograder.grading.spreadsheet import FORMULA_SIGN, INVISIBLE, column_key, read_table, read_text
 
 REQUIRED = ("answer_id", "version", "points", "comment", "grader")
-POINTS = re.compile(r"[0-9]+[.,]?[0-9]*|[.,][0-9]+")
+POINTS = re.compile(r"(?:[0-9]+[.,]?[0-9]*|[.,][0-9]+)(?:[eE][-+]?[0-9]{1,3})?")
+# A line whose first cell contains an answer's ID and the comma after it, and so is really a whole row.
+UNSPLIT_ROW = re.compile(r'^"(?:[^"\n]|"")*?\ba-[0-9a-f]{12}(?:"")?,', re.MULTILINE)
+UNSPLIT = (
+    "{file} was saved by a spreadsheet that did not split it at commas, so each row is in a single cell. Excel does "
+    "this if you double-click the file in a region that separates values with semicolons. Import the file as the page "
+    "saved it. To edit that file in Excel, open it with Data > From Text/CSV, and choose the comma as the delimiter."
+)
 # The apostrophes with which the page keeps a spreadsheet from running or converting text.
 GUARD = re.compile(rf"""(?:^|(?<=[,;|\s]))'+(?=[\s"']*{FORMULA_SIGN})|^'(?=[\W\d])""")
 
@@ -30,6 +39,17 @@ class GradedRow(NamedTuple):
     location: str  # the file and the line
     answer_id: str
     entry: Entry
+    is_edited: bool | None  # whether a spreadsheet has changed its points or comment, or None if that is unknown
+    points_entered: datetime | None  # when these points were entered on the page, if that is known
+
+
+class _Backup(NamedTuple):
+    """A row as the page saved it. The pages of 1.0.0 saved only the grader and the comment."""
+
+    grader: str = ""
+    comment: str = ""
+    points: str | None = None
+    points_entered: str = ""
 
 
 class UnusableRow(ValueError):
@@ -43,6 +63,8 @@ def read_grade_file(path: Path) -> tuple[list[GradedRow], list[str]]:
         CourseError: The file cannot be read, or does not come from the grading page.
     """
     try:
+        if UNSPLIT_ROW.search(read_text(path)[0]):
+            raise CourseError(UNSPLIT.format(file=path.name))
         # The comment is taken from the raw records, because `read_table` joins the lines of the requested columns.
         table = read_table(path, ("answer_id", "version", "points"), {})
     except OSError as error:
@@ -58,33 +80,47 @@ def read_grade_file(path: Path) -> tuple[list[GradedRow], list[str]]:
         cells = dict.fromkeys(columns, "") | dict(zip(columns, record, strict=False))
         location = f"{path.name}, line {line}"
         try:
-            if entry := _entry(cells, path.name, is_unicode=not table.guessed_encoding):
-                rows.append(GradedRow(location, cells["answer_id"].lower(), entry))
+            if row := _graded_row(cells, path.name, location, is_unicode=not table.guessed_encoding):
+                rows.append(row)
         except UnusableRow as problem:
             problems.append(f"{location}: {problem}")
     return rows, problems
 
 
-def _entry(cells: dict[str, str], file: str, *, is_unicode: bool) -> Entry | None:
+def _graded_row(cells: dict[str, str], file: str, location: str, *, is_unicode: bool) -> GradedRow | None:
     if not cells["answer_id"]:
         raise UnusableRow("the row has no answer_id. A spreadsheet must split the page's file at commas.")
-    points = cells["points"].removeprefix("'")
-    if not points and not cells["comment"]:
+    text = cells["points"].removeprefix("'")
+    if not text and not cells["comment"]:
         return None
-    if not points:
+    if not text:
         raise UnusableRow("the row has a comment, but no points.")
-    if not POINTS.fullmatch(points):
+    points = _read_points(text)
+    if points is None:
         raise UnusableRow(
-            f"the points must be a number of 0 or more, but they are {points[:40]!r}. "
+            f"the points must be a number of 0 or more, but they are {text[:40]!r}. "
             "If a spreadsheet has turned them into a date, type them again."
         )
-    saved_grader, saved_comment = _read_backup(cells.get("backup", ""))
-    grader = " ".join(restore_text(cells["grader"], saved_grader, is_unicode=is_unicode).split())
+    saved = _read_backup(cells.get("backup", ""))
+    grader = " ".join(restore_text(cells["grader"], saved.grader, is_unicode=is_unicode).split())
     if not grader:
         raise UnusableRow("the row has no grader. Enter the grader's name in that column.")
-    comment = restore_text(cells["comment"], saved_comment, is_unicode=is_unicode)
+    comment = restore_text(cells["comment"], saved.comment, is_unicode=is_unicode)
     graded = _read_time(cells.get("graded_at", ""))
-    return Entry(grader, float(points.replace(",", ".")), comment, cells["version"].lower(), graded, file)
+    entry = Entry(grader, points, database_text(comment), cells["version"].lower(), graded, file)
+    has_saved_points = points == _read_points(saved.points or "")
+    is_edited = None if saved.points is None else not (has_saved_points and comment == saved.comment)
+    points_entered = _read_time(saved.points_entered) if has_saved_points else None
+    return GradedRow(location, cells["answer_id"].lower(), entry, is_edited, points_entered)
+
+
+def _read_points(text: str) -> float | None:
+    """Return a number with a decimal point or comma, or None if the text is not such a number.
+
+    >>> [_read_points(text) for text in ("1,5", "1E+00", "5.00E-01", "1.5.26")]
+    [1.5, 1.0, 0.5, None]
+    """
+    return float(text.replace(",", ".")) if POINTS.fullmatch(text) else None
 
 
 def restore_text(cell: str, backup: str, *, is_unicode: bool) -> str:
@@ -122,13 +158,13 @@ def _differs_only_outside_ascii(visible: str, original: str) -> bool:
     )
 
 
-def _read_backup(cell: str) -> tuple[str, str]:
-    """Return the grader and the comment as the page saved them, or empty strings if the backup is unusable."""
+def _read_backup(cell: str) -> _Backup:
+    """Return a row as the page saved it, or an empty one if the backup is unusable."""
     try:
-        grader, comment = json.loads(b64decode(cell.removeprefix("b-")))
+        grader, comment, *others = map(str, json.loads(b64decode(cell.removeprefix("b-"))))
     except (ValueError, TypeError, RecursionError):
-        return "", ""
-    return str(grader), str(comment)
+        return _Backup()
+    return _Backup(grader, comment, *others[:2])
 
 
 def _read_time(cell: str) -> datetime | None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,38 +13,65 @@ from rich.table import Column, Table
 
 from autograder.grading.assignments.source import open_sources
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.gradebook.database import open_gradebook
-from autograder.grading.gradebook.grader_records import Entry, record_entry
-from autograder.grading.gradebook.score_validation import database_text
+from autograder.grading.gradebook.database import now, open_gradebook
+from autograder.grading.gradebook.grader_records import Entry, Import, record_import
 from autograder.grading.locking import lock_course
 from autograder.grading.reports.feedback import write_pages
-from autograder.grading.reports.grade_files import GradedRow, UnusableRow, read_grade_file
+from autograder.grading.reports.grade_files import GradedRow, read_grade_file
+from autograder.grading.reports.grade_merge import Merge, merge_rows
 from autograder.grading.reports.tables import format_points, plain
 from autograder.grading.reports.written_answers import Answer, Question, StoredGrade, read_questions
 from autograder.grading.submissions.staleness import Stale, stale_students
-from ds101.text import counted
+from ds101.text import counted, join_names
 
 MAX_SHOWN_COMMENT = 60
-OVERWRITE = "To replace that, add --overwrite."
+HOW_TO_CHOOSE = (
+    "A held grade has no points until someone chooses. Enter the points in formgrader, or have one grader change "
+    "theirs. To let one grader decide all of their rows, import only that grader's file with --overwrite."
+)
 
 
 class Change(NamedTuple):
-    """A grade to be saved."""
+    """The result of an import for one answer."""
 
     question: Question
     answer: Answer
-    entry: Entry
-    comment: str  # the entry's comment or, if it has none, someone else's
+    merge: Merge
+
+    @property
+    def subject(self) -> str:
+        return f"{self.answer.authors}, {self.question.name}"
+
+    @property
+    def changes_feedback(self) -> bool:
+        result = (self.merge.points, self.merge.comment)
+        return any((grade.points, grade.comment) != result for grade in self.answer.grades)
+
+    @property
+    def changes_grade(self) -> bool:
+        """Whether the points, the comment or the flag for review change. Otherwise, at most the log does."""
+        return self.changes_feedback or self.answer.needs_review != (self.merge.points is None)
 
 
 @dataclass
 class Plan:
     """What an import would do."""
 
-    changes: dict[str, Change] = field(default_factory=dict)  # by the answer's first ID
+    changes: list[Change] = field(default_factory=list)
     refusals: list[str] = field(default_factory=list)
+    outdated: list[str] = field(default_factory=list)
     unchanged: int = 0
     superseded: int = 0
+
+    @property
+    def saved(self) -> list[Change]:
+        """The grades that get new points or a new comment."""
+        return [change for change in self.changes if change.merge.points is not None and change.changes_grade]
+
+    @property
+    def held(self) -> list[Change]:
+        """The grades on which graders disagree."""
+        return [change for change in self.changes if change.merge.points is None]
 
 
 def import_grades(
@@ -68,7 +94,7 @@ def import_grades(
         overwrite: Whether to replace the points and comments of other graders.
 
     Returns:
-        Whether no row was refused and nothing was left unsaved.
+        Whether no row was refused, no grade is held, and nothing was left unsaved.
 
     Raises:
         CourseError: A file is unreadable, or the gradebook changed during the import. Nothing was saved.
@@ -85,16 +111,19 @@ def import_grades(
         questions, _ = read_questions(course, lab)
         _plan_rows(plan, rows, questions, _stale_students(course, lab), lab, overwrite=overwrite)
         _print_plan(plan, out)
-        count = counted(len(plan.changes), "grade")
-        if plan.changes and not confirm(f"Save {count}?"):
+        count = counted(len(plan.saved), "grade")
+        newly_held = sum(change.changes_grade for change in plan.held)
+        prompt = f"Save {count} and hold {newly_held}?" if newly_held else f"Save {count}?"
+        if (plan.saved or newly_held) and not confirm(prompt):
             out.print("Nothing was saved.")
             return False
-        _save(course, lab, list(plan.changes.values()))
+        _save(course, lab, plan.changes)
+        held_after = {change.answer.ids[0]: change.merge.points is None for change in plan.changes}
         answers = [answer for question in questions for answer in question.answers]
-        waiting = sum(_needs_review(answer) and answer.ids[0] not in plan.changes for answer in answers)
+        waiting = sum(held_after.get(answer.ids[0], answer.needs_review) for answer in answers)
         out.print(f"Saved {count}. Written answers that still need a grade: {waiting}.", highlight=False)
         _update_feedback(course, lab, plan, out)
-    return not plan.refusals
+    return not (plan.refusals or plan.held)
 
 
 def _stale_students(course: Course, lab: str) -> set[str]:
@@ -109,129 +138,94 @@ def _plan_rows(
     plan: Plan, rows: list[GradedRow], questions: list[Question], stale: set[str], lab: str, *, overwrite: bool
 ) -> None:
     by_id = {key: (question, answer) for question in questions for answer in question.answers for key in answer.ids}
-    # A grader's newest row counts, whatever the order of the files. A row without a time was typed in a spreadsheet.
-    newest_first = sorted(rows, key=lambda row: row.entry.graded or datetime.max, reverse=True)
-    accepted: dict[str, Entry] = {}
-    for row in newest_first:
-        if row.answer_id not in by_id:
+    by_answer: dict[str, list[GradedRow]] = {}
+    for row in rows:
+        if row.answer_id in by_id:
+            _, answer = by_id[row.answer_id]
+            by_answer.setdefault(answer.ids[0], []).append(row)
+        else:
             plan.refusals.append(
                 f"{row.location}: {lab} has no answer {row.answer_id[:40]}. "
                 "The file is for another lab or course, or the answer was removed."
             )
-            continue
-        question, answer = by_id[row.answer_id]
-        key, entry = answer.ids[0], row.entry
-        if _is_superseded(entry, accepted.get(key)) or _is_superseded(entry, answer.last_entry):
-            plan.superseded += 1
-            continue
-        try:
-            _check_answer(entry, question, answer, stale, lab)
-            if other := accepted.get(key):
-                _check_agreement(entry, other)
-            change = None if other else _change(entry, question, answer, overwrite=overwrite)
-        except UnusableRow as problem:
-            plan.refusals.append(f"{row.location} ({answer.authors}, {question.name}): {problem}")
-            continue
-        accepted.setdefault(key, entry)
-        if change:
-            plan.changes[key] = change
-        else:
-            plan.unchanged += 1
+    for key, own_rows in by_answer.items():
+        question, answer = by_id[key]
+        problems = {row: text for row in own_rows if (text := _problem(row.entry, question, answer, stale, lab))}
+        _add_change(plan, Change(question, answer, merge_rows(own_rows, answer, problems, overwrite=overwrite)))
+    plan.changes.sort(key=lambda change: (change.question.name, change.answer.authors))
 
 
-def _is_by_same_grader(entry: Entry, other: Entry) -> bool:
-    return entry.grader.casefold() == other.grader.casefold()
-
-
-def _is_superseded(entry: Entry, other: Entry | None) -> bool:
-    """Return whether the same grader has since graded the answer again."""
-    if other is None or entry.graded is None or other.graded is None:
-        return False
-    return _is_by_same_grader(entry, other) and entry.graded < other.graded
-
-
-def _check_answer(entry: Entry, question: Question, answer: Answer, stale: set[str], lab: str) -> None:
+def _problem(entry: Entry, question: Question, answer: Answer, stale: set[str], lab: str) -> str:
+    """Return why an entry does not fit its answer, or an empty string if it does."""
     if any(grade.student in stale for grade in answer.grades):
-        raise UnusableRow(
-            f"the submission or the lab has changed. Run `ds101 grade {short_name(lab)}`, and import the file again."
-        )
+        return f"the submission or the lab has changed. Run `ds101 grade {short_name(lab)}`, and import the file again."
     if entry.version != answer.version:
-        raise UnusableRow("the answer or its maximum has changed since the page was written. Grade it on a new page.")
+        return "the answer or its maximum has changed since the page was written. Grade it on a new page."
     if entry.points > question.points:
-        raise UnusableRow(f"{entry.points:g} points are more than the maximum of {question.points:g}.")
+        return f"{entry.points:g} points are more than the maximum of {question.points:g}."
+    return ""
 
 
-def _check_agreement(entry: Entry, other: Entry) -> None:
-    if (entry.points, entry.comment) != (other.points, other.comment):
-        raise UnusableRow(f"{other.file} has another grade for this answer: {other.points:g}, by {other.grader}.")
-
-
-def _change(entry: Entry, question: Question, answer: Answer, *, overwrite: bool) -> Change | None:
-    """Return the change that an entry makes, or None if the gradebook already has it.
-
-    Formgrader records no author, so any value that differs from the last import is assumed to come from there.
-
-    Raises:
-        UnusableRow: The entry would replace someone else's points or comment.
-    """
-    last = answer.last_entry
-    own = last if last and _is_by_same_grader(entry, last) else None
-    other_comments = [
-        grade.comment for grade in answer.grades if grade.comment and not (own and grade.comment == own.comment)
-    ]
-    comment = entry.comment or ("" if overwrite else next(iter(other_comments), ""))
-    is_same = all((grade.points, grade.comment) == (entry.points, comment) for grade in answer.grades)
-    if is_same and not _needs_review(answer):
-        return None
-    if not overwrite and not is_same:
-        for grade in answer.grades:
-            if grade.points is not None and not (own and grade.points == own.points):
-                is_imported = last is not None and grade.points == last.points
-                author = f"by {last.grader}" if last and is_imported else "in formgrader"
-                raise UnusableRow(f"it already has the grade {grade.points:g}, entered {author}. {OVERWRITE}")
-        if any(other not in comment for other in other_comments):
-            raise UnusableRow(f"it already has someone else's comment. {OVERWRITE}")
-    return Change(question, answer, entry, comment)
-
-
-def _needs_review(answer: Answer) -> bool:
-    return any(grade.needs_review for grade in answer.grades)
+def _add_change(plan: Plan, change: Change) -> None:
+    merge = change.merge
+    plan.refusals += [f"{row.location} ({change.subject}): {reason}" for row, reason in merge.refused]
+    plan.outdated += [f"{row.location} ({change.subject})" for row in merge.outdated]
+    plan.superseded += len(merge.superseded)
+    plan.unchanged += len(merge.unchanged)
+    if merge.entries:
+        plan.changes.append(change)
+    if merge.points is not None:
+        plan.unchanged += len(merge.used) - change.changes_grade
 
 
 def _print_plan(plan: Plan, out: Console) -> None:
+    if plan.saved:
+        out.print(_table_of(plan.saved))
+    lines = [f"Skipped {row}: it was imported before, and its grade has been corrected since." for row in plan.outdated]
+    lines += [f"Refused {refusal}" for refusal in plan.refusals]
+    for change in plan.held:
+        grades = [f"{entry.grader} gave {entry.points:g} in {entry.file}" for entry in change.merge.entries]
+        lines.append(f"Held ({change.subject}): the graders disagree. {join_names(grades)}.")
+    if plan.held:
+        lines.append(HOW_TO_CHOOSE)
+    counts = [f"{len(plan.saved)} to save", f"{plan.unchanged} unchanged", f"{len(plan.refusals)} refused"]
+    if plan.held:
+        counts.append(f"{sum(len(change.merge.used) for change in plan.held)} held")
+    if skipped := plan.superseded + len(plan.outdated):
+        counts.append(f"{skipped} skipped because the answer has since been graded again")
+    for line in [*lines, f"Rows: {', '.join(counts)}."]:
+        out.print(plain(line), soft_wrap=True)
+
+
+def _table_of(changes: list[Change]) -> Table:
     headers = ("Student", "Question", "Before", "After", "Grader", "Comment")
     columns = (Column(header, overflow="fold") for header in headers)
     table = Table(*columns, title="What would change", title_justify="left")
-    for change in sorted(plan.changes.values(), key=lambda change: (change.question.name, change.answer.authors)):
+    for change in changes:
         before = sorted({format_points(grade.points) for grade in change.answer.grades if grade.points is not None})
-        comment = " ".join(change.comment.split())
+        comment = " ".join(change.merge.comment.split())
         cells = (
             change.answer.authors,
             change.question.name,
             ", ".join(before),
-            format_points(change.entry.points),
-            change.entry.grader,
+            format_points(change.merge.entries[0].points),
+            ", ".join(entry.grader for entry in change.merge.entries),
             comment if len(comment) <= MAX_SHOWN_COMMENT else f"{comment[:MAX_SHOWN_COMMENT]}...",
         )
         table.add_row(*map(plain, cells))
-    if plan.changes:
-        out.print(table)
-    for refusal in plan.refusals:
-        out.print(plain(f"Refused {refusal}"), soft_wrap=True)
-    counts = [f"{len(plan.changes)} to save", f"{plan.unchanged} unchanged", f"{len(plan.refusals)} refused"]
-    if plan.superseded:
-        counts.append(f"{plan.superseded} skipped because their grader has since graded the answer again")
-    out.print(plain(f"Rows: {', '.join(counts)}."), soft_wrap=True)
+    return table
 
 
 def _save(course: Course, lab: str, changes: list[Change]) -> None:
+    time = now()
     with open_gradebook(course) as book, book.transaction() as session:
         for change in changes:
-            entry = change.entry._replace(comment=database_text(change.entry.comment))
+            if not change.changes_grade and change.merge.entries == change.answer.last_entries:
+                continue
             for stored in change.answer.grades:
                 _write_grade(session.get(Grade, stored.id, with_for_update=True), stored, change)
-                question = change.question.name
-                record_entry(session, entry, grade=stored.id, lab=lab, student=stored.student, question=question)
+                subject = {"grade": stored.id, "lab": lab, "student": stored.student, "question": change.question.name}
+                record_import(session, Import(time, change.merge.entries), **subject)
 
 
 def _write_grade(grade: Grade | None, stored: StoredGrade, change: Change) -> None:
@@ -246,14 +240,16 @@ def _write_grade(grade: Grade | None, stored: StoredGrade, change: Change) -> No
             f"The grade of {stored.student} for {change.question.name} changed during the import, so nothing was "
             "saved. Run the command again."
         )
-    grade.manual_score = change.entry.points
-    grade.needs_manual_grade = False
-    comment.manual_comment = database_text(change.comment) or None
+    grade.manual_score = change.merge.points
+    grade.needs_manual_grade = change.merge.points is None
+    comment.manual_comment = change.merge.comment or None
 
 
 def _update_feedback(course: Course, lab: str, plan: Plan, out: Console) -> None:
-    """Write the lab's feedback again if an existing page shows a grade that has changed."""
-    students = {grade.student for change in plan.changes.values() for grade in change.answer.grades}
-    if any((course.folder("feedback") / student / lab).is_dir() for student in students):
-        out.print("Updating the feedback pages. If you have already returned them, return them again.")
-        write_pages(course, lab, out)
+    """Write the existing feedback pages again that show a grade or a comment that has changed."""
+    changed = {grade.student for change in plan.changes if change.changes_feedback for grade in change.answer.grades}
+    students = sorted(student for student in changed if (course.folder("feedback") / student / lab).is_dir())
+    if students:
+        notice = f"Updating the feedback of {join_names(students)}. If you have already returned it, return it again."
+        out.print(plain(notice), soft_wrap=True)
+        write_pages(course, lab, out, only=students)

@@ -6,7 +6,6 @@ import json
 import tomllib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from datetime import datetime
 from hashlib import sha256
 from itertools import takewhile
 from pathlib import Path
@@ -24,7 +23,7 @@ from autograder.grading.assignments.regions import Markers, configured_markers, 
 from autograder.grading.assignments.source import derived_notebooks
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import open_gradebook
-from autograder.grading.gradebook.grader_records import Entry, latest_entries, submission_numbers
+from autograder.grading.gradebook.grader_records import Entry, Import, agreed_points, imports_of, submission_numbers
 from autograder.grading.gradebook.groups import read_partners
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.graded_notebooks import graded_notebooks
@@ -45,7 +44,7 @@ class StoredGrade(NamedTuple):
     comment: str
     needs_review: bool
     notice: str  # the autograder's comment, such as where the text was found
-    imported: tuple[datetime, Entry] | None
+    imports: list[Import]
 
 
 class Submitter(NamedTuple):
@@ -63,6 +62,7 @@ class Answer:
 
     version: str
     number: int
+    notebook: str
     cells: list[NotebookNode]
     grades: list[StoredGrade] = field(default_factory=list)  # one for each member of the group
     identifiers: list[str] = field(default_factory=list)
@@ -77,10 +77,32 @@ class Answer:
         return ", ".join(grade.student for grade in self.grades)
 
     @property
-    def last_entry(self) -> Entry | None:
-        """The entry that was imported last, which may since have been changed in formgrader."""
-        imports = [grade.imported for grade in self.grades if grade.imported]
-        return max(imports, key=lambda imported: imported[0])[1] if imports else None
+    def needs_review(self) -> bool:
+        return any(grade.needs_review for grade in self.grades)
+
+    @property
+    def imports(self) -> list[Import]:
+        """The imports for all members, oldest first."""
+        return sorted((each for grade in self.grades for each in grade.imports), key=lambda each: each.time)
+
+    @property
+    def last_entries(self) -> list[Entry]:
+        """The entries of the last import, whose result may since have been changed in formgrader."""
+        return self.imports[-1].entries if self.imports else []
+
+    @property
+    def is_as_imported(self) -> bool:
+        """Whether nobody has used formgrader to change the points that the last import left."""
+        points = agreed_points(self.last_entries)
+        # A member who joined the group later has neither points nor imports.
+        known = [grade for grade in self.grades if grade.imports or grade.points is not None]
+        return all(grade.points == points and (points is not None or grade.needs_review) for grade in known)
+
+    @property
+    def standing_entries(self) -> list[Entry]:
+        """The entries that count now. If their points differ, the grade is held."""
+        entries = self.last_entries if self.is_as_imported else []
+        return [entry for entry in entries if entry.version == self.version]
 
 
 class Question(NamedTuple):
@@ -126,7 +148,7 @@ def read_questions(course: Course, lab: str) -> tuple[list[Question], list[str]]
                 version = _version(question, cells, submitter)
                 key = (partners.get(student, student), cell_name, version)
                 if key not in answers:
-                    answers[key] = Answer(version, submitter.number, cells)
+                    answers[key] = Answer(version, submitter.number, name, cells)
                     question.answers.append(answers[key])
                 answers[key].grades.append(grade)
                 answers[key].identifiers += submitter.identifiers
@@ -204,20 +226,20 @@ def _read_submitters(course: Course, lab: str) -> dict[str, Submitter]:
         with book.transaction() as session:
             submissions = submissions_of(session, lab)
             numbers = submission_numbers(session, submissions, partners)
-            entries = latest_entries(session, lab)
+            imports = imports_of(session, lab)
             return {
                 submission.student_id: Submitter(
                     numbers[submission.student_id],
                     digests.get(submission.student_id, ""),
                     _identifiers(submission.student),
-                    dict(_stored_grades(submission, refusals, entries)),
+                    dict(_stored_grades(submission, refusals, imports)),
                 )
                 for submission in submissions
             }
 
 
 def _stored_grades(
-    submission: SubmittedAssignment, refusals: dict[tuple[str, str], str], entries: dict[str, tuple[datetime, Entry]]
+    submission: SubmittedAssignment, refusals: dict[tuple[str, str], str], imports: dict[str, list[Import]]
 ) -> Iterator[tuple[tuple[str, str], StoredGrade]]:
     student = submission.student_id
     for notebook in submission.notebooks:
@@ -233,7 +255,7 @@ def _stored_grades(
                 comment=comment.manual_comment or "",
                 needs_review=bool(grade.needs_manual_grade),
                 notice=refusals.get((notebook.name, student)) or automatic,
-                imported=entries.get(grade.id),
+                imports=imports.get(grade.id, []),
             )
             yield (notebook.name, grade.name), stored
 

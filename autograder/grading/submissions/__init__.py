@@ -9,6 +9,7 @@
 - repository_files.py     finds a lab's files in a copy of the whole student bundle
 - notebook_matching.py    matches submitted files to the notebooks of a lab that has several
 - notebook_selection.py   chooses the file to grade when a submission has several
+- earlier_releases.py     recognizes the locked cells of an earlier release
 - recovery.py             finds code that is in the wrong cell
 - written.py              finds written answers that are in the wrong cell
 - prepare.py              turns a submission into a job, or refuses it with a reason

@@ -17,6 +17,7 @@ from autograder.grading.assignments.edits import added_text, compare, is_written
 from autograder.grading.assignments.source import Source, log
 from autograder.grading.gradebook.late_penalty import parse_timestamp
 from autograder.grading.gradebook.score_validation import apply_review_reasons, validate_score
+from autograder.grading.submissions.earlier_releases import update_unedited_cells
 from autograder.grading.submissions.notebook_selection import choose_notebook
 from autograder.grading.submissions.recovery import recover_code, remove, unchecked_code, untested_code
 from autograder.grading.submissions.submission_files import TIMESTAMP, Submitted, read_submission
@@ -141,6 +142,7 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     for cell in notebook.cells:
         if name_of(cell) not in source.released_cells:  # for example, a cell that was renamed after the release
             cell.metadata.pop("nbgrader", None)
+    update_unedited_cells(notebook, submitted.notebook, source.released_cells)
     # Embedding an image rewrites its link, so the lab's own text waits until it has been compared with the release.
     files, provided = submitted.files | source.files, {cell.source for cell in released.cells}
     embed_images(NotebookNode(cells=[cell for cell in notebook.cells if cell.source not in provided]), files)

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import csv
+import io
 import json
 import shutil
 from base64 import b64encode
+from html import escape
 from pathlib import Path
 from random import Random
 
 import pytest
 from grading_answers import QUESTION, answer, graded_course, import_files, page_rows, stored
-from grading_course import LAB, ROOT, make_course, run
+from grading_course import LAB, ROOT, make_course, run, scores
 from grading_lms import column, exported
 from nbformat import read, v4
 from nbgrader.api import Gradebook
@@ -99,7 +101,7 @@ def test_an_answer_is_shown_even_if_the_instructor_typed_it_into_the_released_no
 
 @pytest.mark.extended
 @pytest.mark.grading
-def test_a_grader_can_correct_their_own_grades_but_not_those_of_others(tmp_path: Path) -> None:
+def test_a_grader_can_correct_their_own_grades_but_replaces_those_of_others_only_on_request(tmp_path: Path) -> None:
     course = graded_course(tmp_path, {"ada": "One", "bob": "Two", "cyd": "Three"})
     rows = page_rows(course)
     with Gradebook(course.db_url) as book:
@@ -123,13 +125,19 @@ def test_a_grader_can_correct_their_own_grades_but_not_those_of_others(tmp_path:
     assert "0 to save, 2 unchanged, 1 refused, 1 skipped" in import_files(course, tuesday, monday)[1]
     other = grade_file(course, "other", f"{rows['ada']},0,,Ben,", f"{rows['cyd']},2.5,,Ann,", "a-1,v-1,1,,Ben,")
     text = import_files(course, other)[1]
-    for reason in ("entered by ann", "more than the maximum of 2", "has no answer a-1"):
+    for reason in (
+        "ann gave 2 in tuesday.csv and Ben gave 0 in other.csv",
+        "more than the maximum of 2",
+        "has no answer a-1",
+    ):
         assert reason in text
-    assert stored(course, "ada") == (2, "Good.", False)
+    assert stored(course, "ada") == (None, None, True)
     import_files(course, other, overwrite=True)
+    assert stored(course, "ada") == (0, None, False)
     with open_gradebook(course) as book, book.transaction() as session:
         log = session.execute(IMPORTED_GRADES.select().order_by("id")).all()
-    assert [(row.grader, row.points) for row in log if row.student == "ada"] == [("Ann", 1), ("ann", 2), ("Ben", 0)]
+    entries = [(row.grader, row.points) for row in log if row.student == "ada"]
+    assert list(dict.fromkeys(entries)) == [("Ann", 1), ("ann", 2), ("Ben", 0)]
 
 
 @pytest.mark.extended
@@ -160,10 +168,40 @@ def test_a_group_is_graded_once_and_its_existing_feedback_is_updated(tmp_path: P
     row = page_rows(course)["ada, bob"]
     files = [grade_file(course, "ann", f"{row},1.5,Use List<int>.,Ann,{TUESDAY}")]
     files.append(grade_file(course, "ben", f"{row},0,,Ben,{MONDAY}"))
-    assert "ann.csv has another grade for this answer: 1.5, by Ann" in import_files(course, *files)[1]
+    assert not import_files(course, *files)[0]
+    run(course, force=True, yes=True)
+    assert column(exported(course), "student", "lab01_needs_person") == {"ada": "yes", "bob": "yes"}
+    assert "Ben gave 0." in write_answers(course, "lab01", None).read_text()
+    assert "Updating the feedback of ada and bob." in import_files(course, files[0], overwrite=True)[1]
     assert stored(course, "ada") == stored(course, "bob") == (1.5, "Use List<int>.", False)
     assert "Use List&lt;int&gt;." in (tmp_path / "feedback/bob" / LAB / f"{LAB}.html").read_text()
     assert float(column(exported(course), "student", "lab01_final")["bob"]) == before + 1.5
+
+
+@pytest.mark.extended
+@pytest.mark.grading
+def test_an_import_writes_only_the_feedback_that_changes_and_shows_a_comment_as_it_was_typed(tmp_path: Path) -> None:
+    course = graded_course(tmp_path, {"ada": "One", "bob": "Two"})
+    with Gradebook(course.db_url) as book:
+        book.find_comment(QUESTION, LAB, LAB, "bob").manual_comment = "Use **bold** and List<int>."
+        book.db.commit()
+    feedback(course, "lab01", Console(quiet=True))
+    ada, bob = (tmp_path / "feedback" / student / LAB / f"{LAB}.html" for student in ("ada", "bob"))
+    assert "Use <strong>bold</strong> and List&lt;int&gt;." in bob.read_text()
+    written = bob.stat().st_mtime_ns
+    comment = "Call __init__ 2*n*t times, for $5 or $$x$$.\n\n# 1. <b>a</b> &lt; `b` \\[c\\]"
+    file = grade_file(course, "ann", f'{page_rows(course)["ada"]},1,"{comment}",Ann,{MONDAY}')
+    assert "Updating the feedback of ada." in import_files(course, file)[1]
+    assert f">{escape(comment, quote=False)}</div>" in ada.read_text()
+    assert bob.stat().st_mtime_ns == written
+    assert "Updating" not in import_files(course, file)[1]
+
+
+@pytest.mark.grading
+def test_an_empty_answer_gets_no_points_without_review(tmp_path: Path) -> None:
+    course = graded_course(tmp_path, {"ada": "", "bob": " \n", "cyd": "No"})
+    results = [scores(course)[student, QUESTION] for student in ("ada", "bob", "cyd")]
+    assert results == [(0, None, False), (0, None, False), (None, None, True)]
 
 
 @pytest.mark.grading
@@ -218,3 +256,25 @@ def test_an_edited_row_is_read_or_its_problem_is_named(tmp_path: Path, row: str,
     (tmp_path / "file.csv").write_text(f"{HEADER},backup\n{row}\n", encoding="utf-8")
     rows, problems = read_grade_file(tmp_path / "file.csv")
     assert result == rows[0].entry.comment if rows else result in problems[0]
+
+
+@pytest.mark.parametrize(("cell", "points"), [("1E+00", 1), ("5,00E-01", 0.5), ("1.5e0", 1.5)])
+def test_points_may_be_in_scientific_notation(tmp_path: Path, cell: str, points: float) -> None:
+    (tmp_path / "file.csv").write_text(f'{HEADER}\na-1,v-1,"{cell}",,Ann,\n')
+    assert [row.entry.points for row in read_grade_file(tmp_path / "file.csv")[0]] == [points]
+
+
+@pytest.mark.parametrize("comment", ["Good, but name the cost", "Good; 1/2; no more", "Two\nlines", 'A "word"'])
+@pytest.mark.parametrize("quoting", [csv.QUOTE_ALL, csv.QUOTE_MINIMAL])
+def test_a_file_that_was_split_at_semicolons_is_read_or_the_cause_is_named(tmp_path, comment, quoting) -> None:
+    saved = io.StringIO(f"lab,{HEADER}\n")
+    saved.seek(0, io.SEEK_END)
+    csv.writer(saved, quoting=quoting).writerow(["quiz", "a-0123456789ab", "v-1", "1.5", comment, "Ann", MONDAY])
+    saved.seek(0)
+    with (tmp_path / "file.csv").open("w", newline="") as file:
+        csv.writer(file, delimiter=";").writerows(csv.reader(saved, delimiter=";"))
+    try:
+        result = read_grade_file(tmp_path / "file.csv")[0][0].entry.comment
+    except CourseError as error:
+        result = str(error)
+    assert result == comment or "did not split it at commas" in result

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import csv
+import io
 from pathlib import Path
+from random import Random
 from typing import TYPE_CHECKING
 
 import pytest
 from grading_answers import answer, graded_course, import_files, page_rows, stored
 from grading_course import run
+from nbformat import v4
 
+from autograder.grading.reports import answers
+from autograder.grading.reports.answer_outputs import outputs_html
 from autograder.grading.reports.answers import write_answers
 
 if TYPE_CHECKING:
@@ -64,3 +69,94 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     assert page.is_visible("#storage-warning")
     assert page.inner_text("#total").strip() == "3 of 3 graded"
     assert "entered by Łucja on 20" in page.inner_text("#status")
+
+
+def save(page: Page, path: Path) -> Path:
+    with page.expect_download() as download:
+        page.click("#save")
+    download.value.save_as(path)
+    return path
+
+
+def continue_from(page: Page, path: Path) -> str:
+    page.evaluate("document.getElementById('status').textContent = ''")
+    page.set_input_files("#file", path)
+    page.wait_for_selector("#status:not(:empty)")
+    return page.inner_text("#status")
+
+
+def warns_before_closing(page: Page) -> bool:
+    return page.evaluate("!window.dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+
+
+@pytest.mark.extended
+def test_a_grader_is_warned_about_unsaved_grades_and_can_continue_from_a_file(page: Page, tmp_path: Path) -> None:
+    course = graded_course(tmp_path, {"ada": "One", "bob": "Two"})
+    first, second = page_rows(course)
+    page.goto(write_answers(course, "lab01", None).as_uri())
+    assert not warns_before_closing(page)
+    page.keyboard.type("Łucja\n0.5")
+    page.fill("#comment", COMMENT)
+    page.on("dialog", lambda dialog: dialog.accept())
+    page.reload()
+    assert page.inner_text("#unsaved") == "1 not saved in a file"
+    assert warns_before_closing(page)
+    original = save(page, tmp_path / "original.csv")
+    assert (page.inner_text("#unsaved"), warns_before_closing(page)) == ("", False)
+
+    # The instructor corrects the points in Excel, and the grader's browser forgets everything.
+    with original.open(encoding="utf-8-sig", newline="") as stream:
+        rows = [["2" if cell == "0.5" else cell for cell in row] for row in csv.reader(stream)]
+    corrected = tmp_path / "corrected.csv"
+    with corrected.open("w", encoding="cp1252", errors="replace", newline="") as stream:
+        csv.writer(stream, delimiter=";").writerows(rows)
+    assert import_files(course, corrected)[0]
+    page.evaluate("localStorage.clear()")
+    page.reload()
+    assert "cannot be read. " in continue_from(page, tmp_path / "nbgrader_config.py")
+    assert continue_from(page, original) == "Grades loaded: 1."
+    assert page.input_value("#grader") == "Łucja"
+    page.keyboard.type("1")
+    assert import_files(course, save(page, tmp_path / "next.csv"))[0]
+    assert (stored(course, first), stored(course, second)) == ((2, COMMENT, False), (1, None, False))
+
+    page.click("#previous")
+    page.fill("#points", "1.5")
+    assert "has a newer grade, or another grader's: 1." in continue_from(page, corrected)
+    assert import_files(course, save(page, tmp_path / "last.csv"))[0]
+    assert stored(course, first) == (1.5, COMMENT, False)
+
+
+@pytest.mark.parametrize(("encoding", "delimiter"), [("utf-8-sig", ","), ("cp1252", ";"), ("utf-16", "\t")])
+def test_the_page_reads_any_comment_after_a_spreadsheet_has_saved_it(page: Page, encoding: str, delimiter: str) -> None:
+    random = Random(0)
+    pieces = [*"=+-@'\",;|#\t\n ?é≤😀", "\r\n", "word", "1/2"]
+    comments = ["".join(random.choices(pieces, k=random.randrange(9))) for _ in range(500)]
+    page.add_script_tag(path=Path(answers.__file__).with_name("grade_file.js"))
+    write = """comments => formatCsv(comments.map(comment => ({answer_id: "a-1", version: "v-1", points: "1",
+        comment: asText(comment), grader: "Ann", backup: backupOf("Ann", comment, "1", "")})))"""
+    saved, resaved = io.StringIO(page.evaluate(write, comments).removeprefix("\ufeff"), newline=""), io.StringIO()
+    csv.writer(resaved, delimiter=delimiter).writerows(csv.reader(saved))
+    text = resaved.getvalue().replace("😀", "??" if encoding == "cp1252" else "😀")  # Excel replaces it with two.
+    read = "bytes => readGradeFile(new Blob([new Uint8Array(bytes)]))"
+    entries = page.evaluate(read, list(text.encode(encoding, "replace")))
+    assert [entry["comment"] for _, entry in entries] == comments
+
+
+def test_outputs_are_shown_without_names_and_run_no_code(page: Page) -> None:
+    pixel = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg=="
+    attack = "<script>window.ran = 1</script><img src=x onerror='window.ran = 1'>"
+    outputs = [
+        v4.new_output("stream", text=f"\x1b[31mby Ada\x1b[0m {attack}"),
+        v4.new_output("display_data", {"image/png": pixel, "text/plain": "<Figure>"}),
+        v4.new_output("display_data", {"image/svg+xml": "<svg xmlns='http://www.w3.org/2000/svg' width='9'/>"}),
+        v4.new_output("display_data", {"text/html": f"<table><tr><td>Ada</td></tr></table>{attack}</div></article>"}),
+        v4.new_output("display_data", {"application/javascript": "window.ran = 1"}),
+        v4.new_output("error", ename="KeyError", evalue="'x'", traceback=[]),
+    ]
+    page.set_content(outputs_html(outputs, lambda text: text.replace("Ada", "[student]")))
+    assert page.evaluate("[...document.images].filter(image => image.naturalWidth).length") == 2
+    assert page.inner_text(".outputs td") == "[student]"
+    for text in (f"by [student] {attack}", "could run code", "KeyError: 'x'"):
+        assert text in page.inner_text(".outputs")
+    assert page.evaluate("window.ran") is None

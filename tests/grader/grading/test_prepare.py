@@ -15,6 +15,7 @@ import nbformat
 import pytest
 from grading_course import LAB, make_course, released, submit
 from nbformat import NotebookNode
+from nbgrader.utils import compute_checksum
 
 from autograder.grading.assignments.questions import questions_of, seed_for
 from autograder.grading.assignments.source import Source, open_source
@@ -92,6 +93,18 @@ def test_a_deleted_test_cell_is_restored_after_its_task(course: Course, source: 
     names = [cell.metadata.get("nbgrader", {}).get("grade_id") for cell in restored.cells]
     assert names.index("check-decoder") == names.index("decoder") + 1
     assert result.notes == ("The cell check-decoder was missing and has been restored.",)
+
+
+def test_a_locked_cell_of_an_earlier_release_is_not_an_edit(course: Course, source: Source, student: str) -> None:
+    notebook = released()
+    for cell in notebook.cells:
+        if cell.metadata.get("nbgrader", {}).get("locked"):
+            cell.source = f"# An earlier release had another comment above this check.\n{cell.source}"
+            cell.metadata.nbgrader.checksum = compute_checksum(cell)
+    submit(course, student, notebook=notebook)
+    prepared = prepare(source, student)
+    assert (prepared.notes, prepared.review_reasons) == ((), {})
+    assert b"An earlier release" not in prepared.job.notebook
 
 
 def test_an_edited_test_cell_is_restored(course: Course, source: Source, student: str) -> None:

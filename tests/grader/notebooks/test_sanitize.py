@@ -324,6 +324,23 @@ def test_formulas_need_no_scripts_and_cannot_smuggle_any_in() -> None:
     assert "javascript" not in re.sub("<(mtext|code|mi)>.*?</", "", unsafe)
 
 
+@pytest.mark.parametrize(
+    ("text", "formulas"),
+    [
+        ("If I pay $10 and retry, the bank takes $20.", 0),
+        ("From $5-$10, or $1,000.50/$2.", 0),
+        ("It is 10$ first and 20$ later.", 0),
+        ("It is $ 10 first and $ 20 later.", 0),
+        ("It costs $10 for $n$ nodes, and $20 for $2n$.", 2),
+        ("We need $2f + 1$ nodes, $ 3f + 1 $ nodes, or 2$n$.", 3),
+    ],
+)
+def test_prices_are_not_formulas(text: str, formulas: int) -> None:
+    shown = markdown2html({}, text)
+    assert shown.count("<math") == formulas
+    assert shown.count("$") == text.count("$") - 2 * formulas
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("template", ["feedback", "formgrade"])
 def test_pages_load_no_external_resources(template: str) -> None:

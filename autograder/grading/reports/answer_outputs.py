@@ -1,0 +1,54 @@
+"""The outputs of an answer's code cells, as HTML that runs no code and makes no requests."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable
+from html import escape
+from pathlib import Path
+
+from nbformat import NotebookNode
+
+from autograder.notebooks.formulas import render
+from autograder.notebooks.html import COLOR, sanitize_html
+from autograder.notebooks.outputs import well_formed
+from autograder.notebooks.parse import PICTURES
+from autograder.notebooks.sanitize import sanitize_output
+
+Mask = Callable[[str], str]  # removes the student's names from a text
+
+
+def read_outputs(path: Path) -> dict[str, list[NotebookNode]]:
+    """Return the outputs in a graded notebook by cell ID, or none if the file is damaged."""
+    try:
+        cells = json.loads(path.read_bytes())["cells"]
+        return {cell["id"]: list(well_formed(cell.get("outputs"))) for cell in cells if "id" in cell}
+    except (OSError, ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        return {}
+
+
+def outputs_html(outputs: list[NotebookNode], mask: Mask) -> str:
+    """Render a cell's outputs. They are sanitized again, because nbgrader alone may have graded the notebook."""
+    shown = "".join(_html(sanitize_output(output), mask) for output in outputs)
+    return f'<div class="outputs" role="group" aria-label="Output">{shown}</div>' if shown else ""
+
+
+def _html(output: NotebookNode, mask: Mask) -> str:
+    if output.output_type == "stream":
+        return _text(output.text, mask)
+    if output.output_type == "error":
+        return _text("\n".join(output.traceback) or f"{output.ename}: {output.evalue}", mask)
+    data = output.data
+    for kind in PICTURES:
+        if kind in data:
+            return f'<img alt="An image that the cell displayed" src="data:{kind};base64,{data[kind]}">'
+    if data.get("text/html", "").strip():
+        return f"<div>{sanitize_html(mask(data['text/html']))}</div>"
+    if "text/latex" in data:
+        return render(mask(data["text/latex"]), sanitize_html)
+    return _text(data.get("text/plain", ""), mask)
+
+
+def _text(text: str, mask: Mask) -> str:
+    return f"<pre>{escape(mask(re.sub(COLOR, '', text)))}</pre>" if text.strip() else ""

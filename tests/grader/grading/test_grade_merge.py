@@ -1,0 +1,107 @@
+"""A grade depends on what graders entered, and not on the order or the repetition of their files."""
+
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from itertools import permutations
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from autograder.grading.gradebook.grader_records import Entry, Import
+from autograder.grading.reports.grade_files import GradedRow
+from autograder.grading.reports.grade_merge import merge_rows
+from autograder.grading.reports.written_answers import Answer, StoredGrade
+
+HELD = (None, "")
+
+
+def at(minute):
+    return None if minute is None else datetime(2026, 3, 2) + timedelta(minutes=minute)
+
+
+def row(grader, points, minute, comment="", is_edited=None, points_entered=None):
+    entry = Entry(grader, points, comment, "v-1", at(minute), f"{grader}.csv")
+    return GradedRow(f"{grader}.csv, line 2", "a-1", entry, is_edited, at(points_entered))
+
+
+@dataclass
+class Book:
+    """One answer's grade in a gradebook."""
+
+    points: float | None = None
+    comment: str = ""
+    imports: list[Import] = field(default_factory=list)
+
+    def load(self, *rows, overwrite=False):
+        """Import the rows together, and return the resulting points and comment."""
+        grade = StoredGrade("1", "ada", self.points, self.comment, self.points is None, "", list(self.imports))
+        merge = merge_rows(list(rows), Answer("v-1", 0, "quiz", [], [grade]), {}, overwrite=overwrite)
+        if merge.entries:
+            self.points, self.comment = merge.points, merge.comment
+            self.imports.append(Import(at(len(self.imports)), merge.entries))
+        return self.points, self.comment
+
+
+ENTRIES = st.tuples(st.sampled_from(["Ann", "Bob", "Cyd"]), st.sampled_from([0, 1]), st.sampled_from(["", "A", "B"]))
+
+
+@given(st.lists(ENTRIES, min_size=1, max_size=6), st.data())
+def test_the_result_depends_only_on_each_graders_newest_entry(entries, data):
+    rows = [row(grader, points, minute, comment) for minute, (grader, points, comment) in enumerate(entries)]
+    newest = {each.entry.grader: each for each in rows}
+    book = Book()
+    for files in data.draw(st.lists(st.lists(st.sampled_from(rows), min_size=1), max_size=5)):
+        book.load(*files)
+    for each in data.draw(st.permutations(rows)):
+        result = book.load(each)
+    assert result == Book().load(*newest.values())
+    assert (result == HELD) == (len({each.entry.points for each in newest.values()}) > 1)
+
+
+def test_graders_who_agree_both_reach_the_student():
+    assert Book().load(row("Bob", 1, 0, "Short."), row("Ann", 1, 1, "Right.")) == (1, "Right.\n\nShort.")
+
+
+@pytest.mark.parametrize("overwrite", [False, True])
+@pytest.mark.parametrize("minute", [0, None])
+def test_a_repeated_row_does_not_undo_a_correction_in_a_spreadsheet(minute, overwrite):
+    book, original, corrected = Book(), row("Ann", 0.5, minute), row("Ann", 2, minute, "Fine.")
+    book.load(original)
+    assert book.load(original, corrected) == (2, "Fine.")
+    assert book.load(original, overwrite=overwrite) == (2, "Fine.")
+    assert book.load(row("Ann", 0.5, 5)) == (0.5, "")
+
+
+def test_a_correction_counts_even_if_the_original_row_comes_later():
+    rows = [row("Ann", 0.5, 0, is_edited=False, points_entered=0), row("Ann", 2, 0, is_edited=True)]
+    for first, second in permutations(rows):
+        book = Book()
+        book.load(first)
+        assert book.load(second) == Book().load(first, second) == (2, "")
+
+
+def test_a_later_comment_on_the_page_keeps_the_corrected_points():
+    book, commented = Book(), row("Ann", 0.5, 5, "Why?", is_edited=False, points_entered=0)
+    book.load(row("Ann", 2, 0, is_edited=True))
+    assert book.load(commented) == book.load(commented) == (2, "Why?")
+    assert book.load(row("Ann", 0.5, 6, "Why?", is_edited=False, points_entered=6)) == (0.5, "Why?")
+
+
+@pytest.mark.parametrize("correction", [(1.5, "Good."), (0.5, "Reworded."), (0.5, ""), (None, "")])
+def test_a_repeated_row_does_not_undo_a_correction_in_formgrader(correction):
+    book, original = Book(), row("Ann", 0.5, 0, "Good.")
+    book.load(original)
+    book.points, book.comment = correction
+    assert book.load(original) == correction
+
+
+def test_a_choice_survives_the_files_that_disagreed():
+    rows = ann, bob = row("Ann", 1.5, 0, "Good."), row("Bob", 0, 1)
+    by_flag, by_formgrader, by_grader = books = Book(), Book(), Book()
+    assert [book.load(*rows) for book in books] == [HELD] * 3
+    assert by_flag.load(*rows, overwrite=True) == HELD
+    by_flag.load(ann, overwrite=True)
+    by_formgrader.points = 1
+    by_grader.load(row("Bob", 1.5, 2))
+    assert [book.load(bob, ann) for book in books] == [(1.5, "Good."), (1, ""), (1.5, "Good.")]
