@@ -46,6 +46,7 @@ Infrastructure and course material:
 from typing import TYPE_CHECKING
 
 from ds101 import former_names as former_names
+from ds101.console import use_fallbacks as _use_fallbacks
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
@@ -85,6 +86,9 @@ __all__ = [
     "replay",
     "spawn",
 ]
+
+# Reports contain symbols such as arrows, which would make `print` raise in a script whose output is redirected.
+_use_fallbacks(in_unicode=False)
 
 # Each module is imported on first use, so that a process loads only the ones that it needs.
 __getattr__, __dir__ = lazy_imports(

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import shlex
-
+from ds101.console import shell_command
 from ds101.maelstrom.settings import FREE_FIELDS, Settings
 
 _FLAGS = {"node_names": "--nodes", "latency_distribution": "--latency-dist"}
@@ -37,4 +36,4 @@ def command_line(settings: Settings) -> str:
     workload = [] if settings.challenge else ["-w", settings.workload]
     words = ["ds101", "maelstrom", "test", *workload, "--bin", program]
     words += [word for name in names for word in option_words(settings, name)]
-    return shlex.join([*words, "--", *arguments] if arguments else words)
+    return shell_command([*words, "--", *arguments] if arguments else words)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from pathlib import Path
@@ -14,6 +13,7 @@ from ds101.checks.fields import Named
 from ds101.checks.files.edn import Keyword
 from ds101.checks.model import Model
 from ds101.checks.transactions.records import TRANSACTION, WEAK_LEVELS
+from ds101.console import shell_command
 from ds101.history import Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.run import Run
@@ -50,7 +50,7 @@ def judge_commands(run: Run, path: Path) -> list[str]:
     """Return a command for each check of the run that `ds101 judge` can repeat on its history file."""
     steps = STEPS_PER_OPERATION * len(run.history)
     budget = ["--steps", str(steps)] if steps > Budget().steps else []
-    return [shlex.join(["ds101", "judge", str(path), *options, *budget]) for options in _judge_options(run)]
+    return [shell_command(["ds101", "judge", str(path), *options, *budget]) for options in _judge_options(run)]
 
 
 def _judge_options(run: Run) -> list[list[str]]:

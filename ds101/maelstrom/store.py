@@ -37,7 +37,11 @@ def point_latest_to(folder: Path) -> str | None:
             pointer.symlink_to(folder.name, target_is_directory=True)
         except OSError:
             pointer.write_bytes(POINTER_HEADING + f"{folder.name}\n".encode())
-        pointer.replace(latest)
+        try:
+            pointer.replace(latest)
+        except PermissionError:  # Windows neither replaces a link to a folder nor replaces a file with one.
+            latest.unlink(missing_ok=True)
+            pointer.replace(latest)
     except OSError as error:
         return f"{latest} was not updated: {error.strerror}."
     return None

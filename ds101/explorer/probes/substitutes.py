@@ -114,7 +114,9 @@ class Readings:
         offset = self.take("clock", source) or 0
         self.clock_readings += 1
         # A clock that is ahead jumps again at each reading, so that time also passes within the handler.
-        return offset * min(self.clock_readings, MAX_FORCED) if offset > 0 else offset
+        jumps = min(self.clock_readings, MAX_FORCED)
+        # The jumps get shorter after six centuries, because Windows cannot convert a time after the year 3000.
+        return min(offset * jumps, 2 * HIGHEST + jumps * 10**9) if offset > 0 else offset
 
 
 class _ForcedRandom(random.Random):

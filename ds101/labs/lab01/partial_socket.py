@@ -7,12 +7,15 @@ pass on a Windows laptop and fail in grading.
 
 from __future__ import annotations
 
+import errno
 import select
 import socket
 import time
 from typing import Any, Self
 
 MAX_SEND = 1 << 14  # bytes that one call of `send` accepts
+# What `accept` raises on some systems if a client has already reset its connection. Linux returns that connection.
+CLIENT_IS_GONE = {errno.ECONNABORTED, errno.ECONNRESET, errno.ENOTCONN}
 
 
 class PartialSocket(socket.socket):
@@ -27,9 +30,16 @@ class PartialSocket(socket.socket):
         return wrapped
 
     def accept(self) -> tuple[Self, Any]:
-        """Accept a connection, which also sends partially."""
-        connection, address = super().accept()
-        return self.wrap(connection), address
+        """Accept a connection, which also sends partially. A client that has already left causes no error."""
+        while True:
+            try:
+                connection, address = super().accept()
+            except OSError as error:
+                is_gone = error.errno in CLIENT_IS_GONE or isinstance(error, ConnectionError)
+                if not is_gone or self.fileno() < 0:  # Closing the listener in another thread may cause the same error.
+                    raise
+            else:
+                return self.wrap(connection), address
 
     def send(self, data: Any, flags: int = 0, /) -> int:
         """Send a prefix of `data`, and return its length in bytes."""

@@ -21,7 +21,7 @@ from typing import Any
 from ds101.errors import Mistake
 from ds101.labs.checking.api import Task, check, recording_checks
 from ds101.labs.loading.source_cells import RUN_FILE, Cell, parse, read_cells
-from ds101.labs.loading.statement_timeout import statement_timeout
+from ds101.labs.loading.statement_timeout import run_with_timeout
 from ds101.labs.specification import find_lab
 from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
@@ -137,8 +137,8 @@ class Loader:
             self._skipped.append(f"{reason} in {_place(cell, statement.lineno)}")
             return True
         try:
-            with redirect_stdout(io.StringIO()), _without_input(), statement_timeout():
-                self._execute(cell, statement)
+            with redirect_stdout(io.StringIO()), _without_input():
+                run_with_timeout(lambda: self._execute(cell, statement))
         except (Exception, SystemExit) as error:
             message = f"{cell.name}, line {statement.lineno}: {type(error).__name__}: {str(error).rstrip('.')}."
             if isinstance(error, Mistake) and error.is_located:

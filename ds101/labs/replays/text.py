@@ -14,9 +14,7 @@ True
 from __future__ import annotations
 
 import base64
-import os
 import re
-import shlex
 import zlib
 from functools import cache
 from itertools import islice
@@ -25,6 +23,7 @@ from random import Random
 
 import msgspec
 
+from ds101.console import shell_command
 from ds101.errors import Mistake
 from ds101.labs.replays.line import INVALID_LINE, ReplayLine
 from ds101.labs.specification import Lab, Property
@@ -77,11 +76,7 @@ def check_command(lab: str, path: Path | None) -> str:
     if path is None:
         return f"ds101 check {lab}"
     name = path.as_posix()
-    name = f"./{name}" if name.startswith("-") else name
-    if not re.fullmatch(r"[\w./:-]+", name):
-        # Double quotes work in all three shells, unless one of them expands a character of the name.
-        name = f'"{name}"' if os.name == "nt" or not re.search(r'[$`"\\!]', name) else shlex.quote(name)
-    return f"ds101 check {lab} {name}"
+    return shell_command(["ds101", "check", lab, f"./{name}" if name.startswith("-") else name])
 
 
 def _decompress(encoded: str) -> bytes:

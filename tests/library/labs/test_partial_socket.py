@@ -1,6 +1,7 @@
 """lab01's socket sends partially on every platform, and is otherwise an ordinary socket."""
 
 import asyncio
+import errno
 import socket
 from array import array
 from concurrent.futures import ThreadPoolExecutor
@@ -89,3 +90,21 @@ def test_errors_name_only_the_standard_class(pair):
         sender.read()
     with pytest.raises(TypeError, match=r"^socket\.sendall\(\)"):
         sender.sendall()
+
+
+@pytest.mark.parametrize("code", [errno.ECONNABORTED, errno.ECONNRESET, errno.ENOTCONN])
+def test_accept_skips_a_client_that_has_already_left_but_reports_other_errors(code, monkeypatch):
+    errors = [OSError(errno.EMFILE, "Too many open files"), OSError(code, "The client is gone")]
+    accept = socket.socket.accept
+
+    def failing_accept(listener):
+        if errors:
+            raise errors.pop(0)
+        return accept(listener)
+
+    monkeypatch.setattr(socket.socket, "accept", failing_accept)
+    with PartialSocket.wrap(socket.create_server(("127.0.0.1", 0))) as listener:
+        with pytest.raises(OSError, match="Too many open files"):
+            listener.accept()
+        with socket.create_connection(listener.getsockname(), 30) as client, listener.accept()[0] as served:
+            assert served.getpeername() == client.getsockname()

@@ -102,6 +102,18 @@ def test_latest_follows_the_newest_run_with_or_without_symbolic_links(tmp_path, 
     assert "--port has no effect" in output.err
 
 
+def test_latest_is_updated_where_a_link_to_a_folder_cannot_be_replaced(tmp_path, monkeypatch):
+    def replace_as_on_windows(source, target):
+        if target.is_dir():
+            raise PermissionError(13, "Access is denied")
+        return source.rename(target)
+
+    monkeypatch.setattr(Path, "replace", replace_as_on_windows)
+    assert [new_run(tmp_path, name) for name in ("run-1", "run-2")] == [None, None]
+    assert (tmp_path / "latest/report.html").read_text() == "run-2"
+    assert (tmp_path / "run-1/report.html").is_file()
+
+
 @pytest.mark.parametrize("create", [Path.mkdir, Path.touch, lambda path: path.symlink_to("../elsewhere")])
 def test_a_latest_that_belongs_to_the_user_is_left_alone(tmp_path, create):
     create(tmp_path / "latest")
