@@ -110,9 +110,10 @@ def _detach_from_terminal() -> None:
 
 def _set_title(title: str) -> None:
     """Set the title that `ps` shows for this process."""
-    import setproctitle  # On macOS, this module crashes a process that inherited it through a fork.
+    if os.name != "nt":  # Windows has no such titles, so the package is not installed there.
+        import setproctitle  # On macOS, this module crashes a process that inherited it through a fork.
 
-    setproctitle.setproctitle(title)
+        setproctitle.setproctitle(title)
 
 
 def kill_on_parent_exit(parent: Any) -> None:

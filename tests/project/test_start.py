@@ -5,10 +5,12 @@ The tests use a small stand-in project whose lock file names packages in a local
 
 import ast
 import hashlib
+import io
 import os
 import shutil
 import subprocess
 import sys
+import tarfile
 import zipfile
 from pathlib import Path
 
@@ -40,21 +42,24 @@ def add_to_lock(project: Path, name: str) -> None:
         archive.writestr(f"{name}-1.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n")
         archive.writestr(f"{name}-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
         archive.writestr(f"{name}-1.dist-info/RECORD", "")
-    with (project / "requirements.lock").open("a") as lock:
+    with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
         lock.write(f"{name}==1 \\\n    --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n")
 
 
 @pytest.fixture(scope="module")
 def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Create and install a project whose `ds101` command prints its arguments."""
-    project = tmp_path_factory.mktemp("start") / "my course"
+    project = tmp_path_factory.mktemp("start") / "José's course"
     (project / SETTINGS).parent.mkdir(parents=True)
     shutil.copy(ROOT / "start.py", project)
     shutil.copy(ROOT / SETTINGS, project / SETTINGS)
-    (project / "ds101/__main__.py").write_text("import sys, first\nprint('opened with', sys.argv[1:])\n")
-    (project / "backend.py").write_text(BACKEND)
+    (project / "ds101/__main__.py").write_text(
+        "import sys, first\nprint('opened with', sys.argv[1:])\n", encoding="utf-8"
+    )
+    (project / "ds101/__init__.py").touch()
+    (project / "backend.py").write_text(BACKEND, encoding="utf-8")
     (project / "pyproject.toml").write_text(
-        '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
+        '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n', encoding="utf-8"
     )
     add_to_lock(project, "first")
     result = start(project, "--install")
@@ -112,9 +117,54 @@ def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
     failed = start(project)
     assert failed.returncode == 1
     assert "No matching distribution found for third==1" in failed.stdout
+    assert "Check your internet connection" in failed.stderr
     assert "Fix the problem, and run this command again to resume." in failed.stderr
     hidden.rename(wheel)
     assert start(project).stdout.endswith("opened with ['start']\n")
+
+
+@pytest.mark.extended
+def test_a_kernel_in_a_subfolder_finds_ds101_after_the_pth_file_has_become_unusable(project):
+    def import_in_subfolder():
+        return subprocess.run([python_of(project), "-c", "import ds101"], cwd=project / "wheels", capture_output=True)
+
+    for path in (project / ".venv").rglob("ds101.pth"):
+        path.unlink()  # Python also ignores a file that iCloud has hidden.
+        assert import_in_subfolder().returncode == 1
+    assert start(project).stdout == "opened with ['start']\n"
+    assert import_in_subfolder().returncode == 0
+
+
+@pytest.mark.extended
+def test_a_library_that_cannot_be_imported_is_reported(project):
+    module = project / "ds101/__init__.py"
+    module.write_text("import missing_package", encoding="utf-8")
+    failed = start(project)
+    module.write_text("", encoding="utf-8")
+    assert failed.returncode == 1
+    assert "Notebooks cannot import it: ModuleNotFoundError: No module named 'missing_package'" in failed.stderr
+    assert "Delete the folder" in failed.stderr
+
+
+@pytest.mark.extended
+def test_a_package_that_needs_a_compiler_leads_to_another_python(project):
+    lock, source = project / "requirements.lock", project / "wheels/native-1.tar.gz"
+    files = {
+        "pyproject.toml": b'[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n',
+        "backend.py": b"import os\nos.write(2, b'Kein Compiler gef\\xfcnden')\nraise SystemExit(1)",
+    }
+    with tarfile.open(source, "w:gz") as archive:
+        for name, content in files.items():
+            member = tarfile.TarInfo(f"native-1/{name}")
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
+    before = lock.read_bytes()
+    lock.write_bytes(before + f"native==1 --hash=sha256:{hashlib.sha256(source.read_bytes()).hexdigest()}\n".encode())
+    failed = start(project)
+    lock.write_bytes(before)
+    assert failed.returncode == 1
+    assert "needs a compiler with this Python" in failed.stderr
+    assert "Install Python 3.13 " in failed.stderr
 
 
 @pytest.mark.extended
@@ -138,14 +188,14 @@ def test_an_environment_whose_python_is_gone_does_not_work(project):
 @pytest.mark.extended
 def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(project):
     (project / "labs").mkdir()
-    (project / "labs/mine.txt").write_text("a week's work")
+    (project / "labs/mine.txt").write_text("a week's work", encoding="utf-8")
     moved = project.rename(project.with_name("moved"))
     result = start(moved)
     assert result.stdout.startswith(
         "The environment in .venv no longer works, because this folder was moved or its Python was removed."
     )
     assert result.stdout.endswith("opened with ['start']\n")
-    assert (moved / "labs/mine.txt").read_text() == "a week's work"
+    assert (moved / "labs/mine.txt").read_text(encoding="utf-8") == "a week's work"
     assert start(moved).stdout == "opened with ['start']\n"
     moved.rename(project)
 
@@ -175,4 +225,4 @@ def test_the_error_for_an_unsupported_python_suggests_a_supported_one(tmp_path):
 
 
 def test_the_script_parses_as_python_3_6():
-    ast.parse((ROOT / "start.py").read_text(), feature_version=(3, 6))
+    ast.parse((ROOT / "start.py").read_text(encoding="utf-8"), feature_version=(3, 6))
