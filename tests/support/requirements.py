@@ -4,6 +4,7 @@ A test declares what it requires with `@pytest.mark.needs("posix")`, and a fixtu
 """
 
 import os
+import platform
 import shutil
 import socket
 import subprocess
@@ -123,6 +124,7 @@ def hub_proxy_problem() -> str:
 REQUIREMENTS = {
     "linux": condition(sys.platform == "linux", "Linux"),
     "posix": condition(os.name == "posix", "Linux or macOS"),
+    "x86-64": condition(platform.machine() == "x86_64", "an x86-64 processor"),
     "root": condition(os.name == "posix" and os.geteuid() == 0, "root"),
     "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
     "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
@@ -138,11 +140,16 @@ REQUIREMENTS = {
     "seccomp": Requirement(seccomp_problem),
     "chromium": program("chromium", *CHROMIUM_NAMES),
     "git": program("git", "git"),
+    # Tests that copy the working tree, and shallow clones, lack the first commit of format 1.
+    "git history": successful_command(
+        "a clone with the full history", "git", "-C", str(ROOT), "cat-file", "-e", "2867a8f"
+    ),
     "ip": program("iproute2", "ip"),
     "make": program("make", "make"),
     "nc": program("netcat-openbsd", "nc"),
     "npm": program("npm", "npm"),
     "openssl": program("openssl", "openssl"),
+    "wine": program("wine wine64", "wine"),
     "conda": successful_command("conda and this version of Python from conda-forge", CONDA, "search", *CONDA_PYTHON),
     "conda-forge": successful_command(
         "micromamba and access to conda-forge", "micromamba", "search", "--channel", "conda-forge", "python=3.13"

@@ -43,7 +43,7 @@ SAMPLE = [  # These cover startup, crashes, restarts with storage, pauses, shutd
 
 
 def test_clusters_work_where_processes_are_not_forked(count):
-    # The sample is left out, because the emulations of Windows and an old Linux already run it without forking.
+    # The sample is left out, because the emulation of an old Linux already runs it without forking.
     run_pytest(NOTEBOOK, *[[], EVERYTHING][count(0, 1)], DS101_START_METHOD="spawn")
 
 
@@ -56,8 +56,9 @@ def test_clusters_work_where_a_library_does_not_survive_a_fork(count):
     run_pytest(*[SAMPLE, EVERYTHING][count(0, 1)], "-k", selection, PYTHONPATH=MACOS)
 
 
-def test_clusters_work_without_the_signals_and_the_event_loop_of_unix(count):
-    names = [SAMPLE, [name for name in EVERYTHING if not name.endswith(SIGNALS)]][count(0, 1)]
+@pytest.mark.soak  # In CI, test_windows.py covers the features of the sample with Windows's own Python.
+def test_clusters_work_without_the_signals_and_the_event_loop_of_unix():
+    names = [name for name in EVERYTHING if not name.endswith(SIGNALS)]
     run_pytest(*names, "-p", "like_windows", PYTHONPATH=WINDOWS)
 
 
