@@ -1,9 +1,13 @@
-# A tag such as v0.2.0 publishes that version. On PyPI, name this file and the environment `pypi` as a trusted publisher.
+# Start this by hand with a commit from docs/releases.md to publish that release.
+# On PyPI, name this file and the environment `pypi` as a trusted publisher.
 name: release
 
 on:
-  push:
-    tags: ["v*"]
+  workflow_dispatch:
+    inputs:
+      commit:
+        description: The full hash of the release's commit
+        required: true
 
 permissions:
   contents: read
@@ -19,11 +23,12 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          ref: ${{ inputs.commit }}
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
           python-version: "3.13"
       - run: make package
-      - name: Check that the tag matches the version
-        run: test -f "build/package/ds101-${GITHUB_REF_NAME#v}.tar.gz"
+      - name: Check that this is not a development version
+        run: test -z "$(find build/package -name '*.dev*')"
       - run: .venv/bin/uv publish --trusted-publishing always "build/package/ds101-*"  # never ds101_instructor, which has the solutions

@@ -40,8 +40,8 @@ jobs:
         env:
           DS101_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
           DS101_SITE_URL: ${{ vars.DS101_SITE_URL }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/site
       - id: published
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

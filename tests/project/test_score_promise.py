@@ -15,8 +15,9 @@ HINT = FRESH_RECORD if may_record(RECORD["release"], __version__) else ADVICE
 
 def test_the_record_comes_from_the_first_release_of_this_series():
     first_release = score_promise.first_release_of(__version__)
-    expected = __version__ if __version__.startswith(first_release) else first_release
-    assert RECORD["release"] == expected, FRESH_RECORD
+    # Until the checks get stricter, the development version of a minor release keeps the record of the last series.
+    is_next_series = __version__.startswith(f"{first_release}.dev") and may_record(RECORD["release"], __version__)
+    assert RECORD["release"] == first_release or is_next_series, FRESH_RECORD
 
 
 @pytest.mark.slow
@@ -83,9 +84,9 @@ def patch_release(tmp_path, monkeypatch):
         }
 
     def is_up_to_date_after_running(rules=0, points=0):
-        path.write_text(json.dumps(record_with(rules, points)))
+        path.write_text(json.dumps(record_with(rules, points)), encoding="utf-8")
         score_promise.main()
-        return json.loads(path.read_text()) == record_with(0, 0)
+        return json.loads(path.read_text(encoding="utf-8")) == record_with(0, 0)
 
     return is_up_to_date_after_running
 

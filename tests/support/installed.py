@@ -28,7 +28,6 @@ from packaging.utils import canonicalize_name
 from paths import ROOT
 from requirements import CONDA, CONDA_PYTHON, require
 
-GIT_TAG = "release"
 KINDS = ("venv", "conda", "user")
 INHERITED_VARIABLES = ("LANG", "LC_ALL", "TMPDIR", "DS101_IGNORE_SAVED_COUNTEREXAMPLES")
 SCRIPT = (
@@ -130,7 +129,7 @@ def build_wheels(folder: Path) -> None:
 
 
 def commit_working_tree(folder: Path) -> None:
-    """Create a repository whose only commit, `GIT_TAG`, holds the checkout's files with any uncommitted changes."""
+    """Create a repository without tags that holds the checkout's files with any uncommitted changes."""
     names = _run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).stdout
     for name in filter(None, names.split("\0")):
         if (ROOT / name).is_file():
@@ -138,7 +137,7 @@ def commit_working_tree(folder: Path) -> None:
             shutil.copy(ROOT / name, folder / name)
     settings = ("user.name=Test", "user.email=test@example.com", "commit.gpgsign=false", "core.compression=0")
     commit = ["commit", "--message", "Add the working tree"]
-    for command in (["init"], ["add", "--force", "."], commit, ["tag", "--no-sign", GIT_TAG]):
+    for command in (["init"], ["add", "--force", "."], commit):
         _run("git", *(part for setting in settings for part in ("-c", setting)), *command, cwd=folder)
 
 
@@ -207,7 +206,9 @@ def _link_distribution(distribution: metadata.Distribution, environment: Environ
     for entry in distribution.entry_points.select(group="console_scripts"):
         script = environment.prefix / "bin" / entry.name
         script.unlink(missing_ok=True)  # It may be a hard link into conda's cache.
-        script.write_text(SCRIPT.format(python=environment.python, module=entry.module, name=entry.attr))
+        script.write_text(
+            SCRIPT.format(python=environment.python, module=entry.module, name=entry.attr), encoding="utf-8"
+        )
         script.chmod(0o755)
 
 

@@ -7,7 +7,7 @@ from zipfile import ZipFile
 import nbformat
 import pytest
 from grading_course import LAB, mutated, solved
-from installed import GIT_TAG, create_environment
+from installed import create_environment
 from paths import ROOT
 
 from autograder.grading.assignments.release import leaks
@@ -45,11 +45,20 @@ def run(environment, script, folder):
     return environment.run("sh", "-exc", script, cwd=folder, env=OFFLINE).stdout
 
 
+def publish(environment, url, folder):
+    """Create a repository without tags whose newest commit cannot be installed, and return the release's address."""
+    environment.run("git", "clone", "--no-tags", url, folder)
+    release = environment.run("git", "rev-parse", "HEAD", cwd=folder).stdout.strip()
+    author = "-c user.name=Test -c user.email=test@example.com"
+    run(environment, f"git rm pyproject.toml && git {author} commit --message Later", folder)
+    return f"file://localhost{folder}@{release}"
+
+
 def install(environment, source, url, folder):
     """Install both packages with the documented commands."""
     if source == "git":
         (command,) = re.findall(r"^pip install .*", first_screen(), re.M)
-        run(environment, command.replace("URL@TAG", f"{url}@{GIT_TAG}"), folder)
+        run(environment, command.replace("URL@COMMIT", publish(environment, url, folder.with_name("public"))), folder)
     else:
         environment.run("git", "clone", url, folder / "clone")
         commands = scripts(section("docs/instructors/installing.md", "Install from wheels"))
@@ -82,7 +91,7 @@ def write_submissions(path, released, mutant):
 def test_the_first_graded_lab_fits_on_one_screen():
     assert len(first_screen().splitlines()) < SCREEN_LINES
     commands = re.findall(r"^ds101 (\w+)", "".join(scripts(first_screen())), re.M)
-    assert commands == ["init", "doctor", "release", "collect", "grade", "feedback", "export"]
+    assert commands == ["init", "doctor", "release", "collect", "grade", "answers", "feedback", "export"]
 
 
 @pytest.mark.extended
@@ -126,6 +135,7 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, t
     write_submissions(course / "submissions.zip", bundle[f"labs/{LAB}/{NOTEBOOK}"], mutant)
     output = run(environment, grading, course)
     assert "2 submissions, 2 graded now." in output
+    assert (course / "marks-lab01-answers.html").is_file()
     assert "without the sandbox" not in output
 
     properties = find_lab("lab01").properties
