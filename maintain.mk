@@ -20,7 +20,7 @@ $(PYTEST) $(1) -m "not realtime" --numprocesses $(WORKERS)
 $(PYTEST) $(1) -m realtime
 endef
 
-.PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons
+.PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons wine
 .PHONY: compile-tests grade mutants counterexamples versions record notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
@@ -86,6 +86,7 @@ lint-types:  ## the part of lint that checks types
 
 lint-style:  ## the rest of lint
 	$(BIN)/ruff check
+	$(BIN)/python .ci/explicit_encoding.py
 	$(BIN)/ruff format --check
 	$(BIN)/lint-imports --no-logo
 	sh .ci/javascript
@@ -130,7 +131,7 @@ lock: install  ## upgrade the dependencies and rewrite the lock files
 	@cp requirements.lock requirements-hub.lock
 	printf '%s\n' hatchling jupyterhub nbgrader | $(LOCK) --extra student --output-file requirements-hub.lock -
 
-tools: browser sandbox proxy pythons  ## install the programs that test-all needs
+tools: browser sandbox proxy pythons wine  ## install the programs that test-all needs
 	@sh .ci/programs ip:iproute2 nc:netcat-openbsd npm:npm openssl:openssl
 
 browser: install  ## install Chromium for the browser tests
@@ -146,6 +147,9 @@ proxy: install  ## install JupyterHub's proxy into the environment, for the test
 	@[ -e $(BIN)/configurable-http-proxy ] || \
 		npm install --global --prefix $(VENV) --silent --no-audit --no-fund configurable-http-proxy@5.3.0 || \
 		echo "Skipping the test of a real hub, because its proxy could not be installed."
+
+wine:  ## install Wine for the test on Windows CPython, which also needs micromamba
+	@! command -v micromamba >/dev/null || [ "$$(uname -sm)" != "Linux x86_64" ] || sh .ci/programs "wine:wine wine64"
 
 pythons: install  ## create an environment for each other Python version, 3.11 to 3.15
 	@$(BIN)/python .ci/pythons.py

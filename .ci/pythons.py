@@ -76,7 +76,7 @@ def create_environment(python: str, ready: Path) -> None:
     """Create an environment, and touch the file `ready` once it is complete."""
     folder = ready.parent
     subprocess.run([python, "-m", "venv", "--clear", "--without-pip", folder], check=True)
-    (folder / "requirements.lock").write_text("".join(locked(needed(*NEEDED))))
+    (folder / "requirements.lock").write_text("".join(locked(needed(*NEEDED))), encoding="utf-8")
     options = ["--quiet", "--require-hashes", "--no-deps", "-r", folder / "requirements.lock"]
     new_python = folder / "bin" / "python"
     uv = [sys.executable, "-m", "uv", "pip", "install", "--python", new_python, "--link-mode", "copy"]
@@ -111,7 +111,7 @@ def dependencies(name: str) -> Iterator[Requirement]:
 
 def locked(names: Iterable[str]) -> list[str]:
     """Return the lock file's entries for these packages, each with its version and hashes."""
-    entries = re.split(r"^(?=\S)", LOCK.read_text(), flags=re.MULTILINE)
+    entries = re.split(r"^(?=\S)", LOCK.read_text(encoding="utf-8"), flags=re.MULTILINE)
     wanted = set(names)
     return [entry for entry in entries if canonicalize_name(re.split(r"[=\[; ]", entry)[0]) in wanted]
 

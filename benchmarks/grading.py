@@ -54,7 +54,7 @@ def course(lab: str, submissions: int, config: str, source: str = "solutions") -
     with tempfile.TemporaryDirectory(prefix="ds101-bench-") as name:
         root = Path(name).resolve()
         shutil.copytree(ROOT / "solutions" / lab, root / "solutions" / lab)
-        (root / "nbgrader_config.py").write_text(config.format(root=str(root)))
+        (root / "nbgrader_config.py").write_text(config.format(root=str(root)), encoding="utf-8")
         notebook = nbformat.read(ROOT / source / lab / f"{lab}.ipynb", as_version=4)
         for number in range(submissions):
             path = root / "submitted" / f"student{number:03d}" / lab / f"{lab}.ipynb"
@@ -100,7 +100,7 @@ def start(root: Path, *command: str) -> subprocess.Popen[bytes]:
 
 def ds101_config(isolation: str) -> str:
     """Return ds101's nbgrader configuration with the given isolation, adapted to a course outside the repository."""
-    text = (ROOT / "nbgrader_config.py").read_text().replace("{", "{{").replace("}", "}}")
+    text = (ROOT / "nbgrader_config.py").read_text(encoding="utf-8").replace("{", "{{").replace("}", "}}")
     return text.replace('root / "autograder"', f"Path({str(ROOT)!r}) / 'autograder'") + SETTINGS.format(
         isolation=isolation
     )

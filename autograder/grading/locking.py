@@ -20,7 +20,7 @@ def lock_course(course: Course) -> Iterator[None]:
         CourseError: Another command holds the lock.
     """
     try:
-        file = (course.root / LOCK).open("w")
+        file = (course.root / LOCK).open("w", encoding="utf-8")
     except OSError:  # A read-only course is reported when something has to be written to it.
         yield
         return

@@ -172,7 +172,7 @@ class SandboxPool:
 def _cpu_seconds(process: psutil.Process) -> float:
     """Return the CPU time of one process, with nanosecond resolution if the system provides it."""
     try:
-        return int(Path(f"/proc/{process.pid}/schedstat").read_text().split()[0]) / 1e9
+        return int(Path(f"/proc/{process.pid}/schedstat").read_text(encoding="utf-8").split()[0]) / 1e9
     except (OSError, ValueError, IndexError):
         with suppress(psutil.Error):
             times = process.cpu_times()

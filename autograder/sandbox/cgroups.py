@@ -45,7 +45,7 @@ class Group:
             raise
 
     def _write(self, name: str, value: int) -> None:
-        (self.path / name).write_text(str(value))
+        (self.path / name).write_text(str(value), encoding="utf-8")
 
     def wrap(self, command: list[str]) -> list[str]:
         """Wrap a command so that it joins this cgroup before it runs."""
@@ -54,13 +54,15 @@ class Group:
     def ran_out_of_memory(self) -> bool:
         """Return True if the kernel killed the group for exceeding its memory limit."""
         with suppress(OSError):
-            return bool(re.search(r"^oom_kill [1-9]", (self.path / "memory.events").read_text(), re.MULTILINE))
+            return bool(
+                re.search(r"^oom_kill [1-9]", (self.path / "memory.events").read_text(encoding="utf-8"), re.MULTILINE)
+            )
         return False
 
     def remove(self) -> None:
         """Kill the group's processes and remove it once they are gone. This is idempotent."""
         with suppress(OSError):
-            (self.path / "cgroup.kill").write_text("1")
+            (self.path / "cgroup.kill").write_text("1", encoding="utf-8")
         deadline = time.monotonic() + TIMEOUT
         while self.path.exists() and time.monotonic() < deadline:
             with suppress(OSError):
@@ -83,18 +85,18 @@ def delegated_group() -> Path | None:
     cgroup = Path(configured) if configured else _delegated()
     if cgroup is None or not os.access(cgroup / "cgroup.subtree_control", os.W_OK):
         return None
-    if not set((cgroup / "cgroup.controllers").read_text().split()) >= REQUIRED_CONTROLLERS:
+    if not set((cgroup / "cgroup.controllers").read_text(encoding="utf-8").split()) >= REQUIRED_CONTROLLERS:
         return None
-    if not set((cgroup / "cgroup.subtree_control").read_text().split()) >= REQUIRED_CONTROLLERS:
+    if not set((cgroup / "cgroup.subtree_control").read_text(encoding="utf-8").split()) >= REQUIRED_CONTROLLERS:
         _move_processes_to_leaf(cgroup)
-        (cgroup / "cgroup.subtree_control").write_text("+memory +pids")
+        (cgroup / "cgroup.subtree_control").write_text("+memory +pids", encoding="utf-8")
     return cgroup
 
 
 def _delegated() -> Path | None:
     """Return the cgroup of this process's systemd unit, if systemd has delegated it."""
     with suppress(OSError):
-        if match := re.search(r"^0::(/.*)$", OWN_CGROUP.read_text(), re.MULTILINE):
+        if match := re.search(r"^0::(/.*)$", OWN_CGROUP.read_text(encoding="utf-8"), re.MULTILINE):
             cgroup = MOUNT / match[1].lstrip("/")
             cgroup = cgroup.parent if cgroup.name == SELF else cgroup
             marked = any(_has_flag(cgroup, name) for name in ("user.delegate", "trusted.delegate"))
@@ -128,6 +130,6 @@ def _has_flag(cgroup: Path, name: str) -> bool:
 def _move_processes_to_leaf(cgroup: Path) -> None:
     leaf = cgroup / SELF
     leaf.mkdir(exist_ok=True)
-    for process in (cgroup / "cgroup.procs").read_text().split():
+    for process in (cgroup / "cgroup.procs").read_text(encoding="utf-8").split():
         with suppress(OSError):  # The process may have just exited.
-            (leaf / "cgroup.procs").write_text(process)
+            (leaf / "cgroup.procs").write_text(process, encoding="utf-8")

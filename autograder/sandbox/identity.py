@@ -63,7 +63,7 @@ def linux_version() -> tuple[int, int]:
 def _unused_uids_are_mapped() -> bool:
     """Return True if the range of unused UIDs is mapped here. Inside a user namespace, it often is not."""
     try:
-        lines = Path("/proc/self/uid_map").read_text().splitlines()
+        lines = Path("/proc/self/uid_map").read_text(encoding="utf-8").splitlines()
     except OSError:
         return False
     spans = [[int(number) for number in line.split()] for line in lines]

@@ -178,5 +178,5 @@ def in_container() -> bool:
 
 def _setting(name: str) -> str:
     with suppress(OSError):
-        return Path("/proc/sys", name).read_text().strip()
+        return Path("/proc/sys", name).read_text(encoding="utf-8").strip()
     return ""

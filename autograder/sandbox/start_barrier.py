@@ -66,7 +66,9 @@ class StartBarrier:
 def count_seccomp_filters(process: str) -> int | None:
     """Return the number of seccomp filters on a process, or None if that is not reported or the process is gone."""
     with suppress(OSError):
-        match = re.search(r"^Seccomp_filters:\s*(\d+)", Path("/proc", process, "status").read_text(), re.MULTILINE)
+        match = re.search(
+            r"^Seccomp_filters:\s*(\d+)", Path("/proc", process, "status").read_text(encoding="utf-8"), re.MULTILINE
+        )
         return int(match[1]) if match else None
     return None
 

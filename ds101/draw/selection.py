@@ -127,7 +127,7 @@ def bounded(items: Sequence[Item], at_most: int) -> list[Item]:
 
 
 def _messages(steps: Sequence[Step]) -> int:
-    return sum([len(step.departures) for step in steps])
+    return sum([len(step.departures) for step in steps])  # noqa: C419 (a list is faster than a generator)
 
 
 def _left_out(steps: list[Step], where: str) -> Gap:

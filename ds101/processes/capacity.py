@@ -105,5 +105,5 @@ def _numbers(path: Path) -> tuple[float, ...]:
 
 def _lines(path: Path) -> list[str]:
     with suppress(OSError):
-        return path.read_text().splitlines()
+        return path.read_text(encoding="utf-8").splitlines()
     return []

@@ -41,7 +41,7 @@ def test_finished_chapters_cover_all_of_their_topics():
 
 
 def test_every_citation_is_known_and_every_source_is_cited():
-    keys = citation_keys(source.read_text() for source in SOURCES)
+    keys = citation_keys(source.read_text(encoding="utf-8") for source in SOURCES)
     assert keys == set(bibliography(ROOT / "course"))
 
 

@@ -65,7 +65,7 @@ def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
 def test_a_bad_name_is_refused_and_nothing_is_written(tmp_path, name, problem):
     existing = tmp_path / "my-labs/solutions/lab50_ticket_office.py"
     existing.parent.mkdir(parents=True)
-    existing.write_text("mine")
+    existing.write_text("mine", encoding="utf-8")
     with pytest.raises(Mistake, match=problem):
         list(create_lab(tmp_path, name))
-    assert [path.read_text() for path in tmp_path.rglob("*") if path.is_file()] == ["mine"]
+    assert [path.read_text(encoding="utf-8") for path in tmp_path.rglob("*") if path.is_file()] == ["mine"]

@@ -100,7 +100,7 @@ def encode(message):
 )
 def test_a_lab_can_be_checked_from_a_terminal(tmp_path, order, status, line):
     solution = tmp_path / "mine.py"
-    solution.write_text(ENCODE.format(order=order))
+    solution.write_text(ENCODE.format(order=order), encoding="utf-8")
     result = command("check", "lab01", str(solution), "--only", "frame format", folder=tmp_path)
     assert line in result.stdout
     assert result.returncode == status

@@ -26,14 +26,16 @@ def notebook(path, title, cells):
         {"cell_type": "code", "source": "1", "execution_count": count, "outputs": [{"text": text}]}
         for count, text in cells
     ]
-    path.write_text(json.dumps({"cells": [{"cell_type": "markdown", "source": [f"# {title}\n", "More."]}, *code]}))
+    path.write_text(
+        json.dumps({"cells": [{"cell_type": "markdown", "source": [f"# {title}\n", "More."]}, *code]}), encoding="utf-8"
+    )
 
 
 @pytest.fixture
 def folder(tmp_path):
     notebook(tmp_path / "course/00-start-here.ipynb", "Start here", [(1, ""), (2, "")])
     notebook(tmp_path / "course/01-the-next.ipynb", "The next", [(1, ""), (None, "")])
-    (tmp_path / "course/02-broken.ipynb").write_text("{")
+    (tmp_path / "course/02-broken.ipynb").write_text("{", encoding="utf-8")
     checks = [report(prop, prop.points) for prop in (FIRST, SECOND)]
     notebook(tmp_path / "labs/lab01-framing/lab01-framing.ipynb", "Lab 1 · Framing", [(5, text) for text in checks])
     return tmp_path
@@ -52,7 +54,9 @@ def test_the_points_in_the_metadata_of_a_report_count_although_its_text_has_no_s
     output = {"data": {"text/plain": "A plain mistake."}, "metadata": {POINTS_KEY: {"lab01": {FIRST.title: 1}}}}
     path = tmp_path / "labs/lab01-framing/lab01-framing.ipynb"
     path.parent.mkdir(parents=True)
-    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": "1", "outputs": [output]}]}))
+    path.write_text(
+        json.dumps({"cells": [{"cell_type": "code", "source": "1", "outputs": [output]}]}), encoding="utf-8"
+    )
     assert progress(tmp_path, "course")[-1].achieved == 1
 
 
@@ -70,7 +74,7 @@ def test_only_unsaved_chapters_get_the_summary_line(tmp_path):
     notebook(clone / "my-chapters/00-start-here.ipynb", "Start here", [(1, "")])
     ds101.student_copy.start.student_chapters_folder(clone)
     first, second = (
-        "".join(json.loads((clone / "my-chapters" / name).read_text())["cells"][0]["source"])
+        "".join(json.loads((clone / "my-chapters" / name).read_text(encoding="utf-8"))["cells"][0]["source"])
         for name in ("00-start-here.ipynb", "01-the-next.ipynb")
     )
     assert first.startswith("# Start here")
@@ -117,9 +121,9 @@ def test_a_lab_whose_check_is_only_practice_counts_executed_cells(tmp_path, outp
 def test_running_every_cell_does_not_complete_a_chapter_with_an_unsolved_exercise(tmp_path, outputs, is_done):
     path = tmp_path / "course/04-calls.ipynb"
     notebook(path, "Calls", [(1, text) for text in ("", *outputs)])
-    content = json.loads(path.read_text())
+    content = json.loads(path.read_text(encoding="utf-8"))
     content["cells"][1]["source"], content["cells"][2]["source"] = "pass  # your turn", "check_bank(MyBank)"
-    path.write_text(json.dumps(content))
+    path.write_text(json.dumps(content), encoding="utf-8")
     (part,) = progress(tmp_path, "course")
     assert part.is_done == is_done
     assert str(part).endswith("cells" if is_done else "1 exercise to solve")
@@ -144,9 +148,11 @@ def test_an_edited_exercise_is_unsolved_until_its_check_approves(
                 exercise["source"] = "a_wrong_answer()"
             else:
                 cells.insert(cells.index(exercise) + 1, {"cell_type": "code", "source": "1", "execution_count": 1})
-        path.write_text(json.dumps({"cells": cells}))
+        path.write_text(json.dumps({"cells": cells}), encoding="utf-8")
     assert [part.unsolved for part in progress(tmp_path, chapters)] == before
 
     for path, cells in notebooks.items():
-        path.write_text(json.dumps({"cells": [cell | {"outputs": [{"text": "Solved!"}]} for cell in cells]}))
+        path.write_text(
+            json.dumps({"cells": [cell | {"outputs": [{"text": "Solved!"}]} for cell in cells]}), encoding="utf-8"
+        )
     assert all(part.is_done for part in progress(tmp_path, chapters))

@@ -25,7 +25,7 @@ def shed(tmp_path, monkeypatch):
     for name, text in FILES.items():
         path = tmp_path / "shed" / name
         path.parent.mkdir(exist_ok=True)
-        path.write_text(text)
+        path.write_text(text, encoding="utf-8")
     monkeypatch.syspath_prepend(tmp_path)
     monkeypatch.setitem(former_names.MODULES, "shed.tidying", "shed.clean")
     monkeypatch.setitem(former_names.MODULES, "shed.things", "shed.tools")

@@ -110,14 +110,14 @@ def lab(tmp_path):
     """Return a lab that has been fetched and answered, and whose correction has been released."""
     lab = FetchedLab(tmp_path / "released", tmp_path / "labs/votes")
     lab.released.mkdir()
-    (lab.released / "votes.ipynb").write_text(json.dumps(notebook(text("typo"), answer("stub"))))
-    (lab.released / "data.csv").write_text("old")
+    (lab.released / "votes.ipynb").write_text(json.dumps(notebook(text("typo"), answer("stub"))), encoding="utf-8")
+    (lab.released / "data.csv").write_text("old", encoding="utf-8")
     lab.update()
     own = lab.folder / "votes.ipynb"
-    own.write_text(own.read_text().replace("stub", "mine"))
+    own.write_text(own.read_text(encoding="utf-8").replace("stub", "mine"), encoding="utf-8")
     assert not lab.is_outdated()
-    (lab.released / "votes.ipynb").write_text(json.dumps(notebook(text("fixed"), answer("stub"))))
-    (lab.released / "data.csv").write_text("new")
+    (lab.released / "votes.ipynb").write_text(json.dumps(notebook(text("fixed"), answer("stub"))), encoding="utf-8")
+    (lab.released / "data.csv").write_text("new", encoding="utf-8")
     assert lab.is_outdated()
     return lab
 
@@ -129,24 +129,27 @@ def sources_in(lab):
 def test_a_correction_updates_the_files_and_adds_nothing_that_would_be_submitted(lab):
     lab.update()
     assert sources_in(lab) == ["fixed", "mine"]
-    assert (lab.folder / "data.csv").read_text() == "new"
+    assert (lab.folder / "data.csv").read_text(encoding="utf-8") == "new"
     assert sorted(path.name for path in lab.folder.iterdir()) == ["data.csv", "votes.ipynb"]
     assert not lab.is_outdated()
 
 
 def test_a_correction_is_offered_again_after_an_open_editor_overwrites_it(lab):
-    in_editor = (lab.folder / "votes.ipynb").read_text()
+    in_editor = (lab.folder / "votes.ipynb").read_text(encoding="utf-8")
     lab.update()
-    (lab.folder / "votes.ipynb").write_text(in_editor.replace("mine", "later"))
+    (lab.folder / "votes.ipynb").write_text(in_editor.replace("mine", "later"), encoding="utf-8")
     assert lab.is_outdated()
     lab.update()
     assert sources_in(lab) == ["fixed", "later"]
 
 
 def test_a_changed_data_file_is_kept_next_to_the_corrected_one(lab):
-    (lab.folder / "data.csv").write_text("mine")
+    (lab.folder / "data.csv").write_text("mine", encoding="utf-8")
     lab.update()
-    assert [(lab.folder / name).read_text() for name in ("data.csv", "data-corrected.csv")] == ["mine", "new"]
+    assert [(lab.folder / name).read_text(encoding="utf-8") for name in ("data.csv", "data-corrected.csv")] == [
+        "mine",
+        "new",
+    ]
     assert not lab.is_outdated()
 
 
@@ -161,7 +164,7 @@ def test_a_damaged_notebook_is_saved_before_it_is_replaced(lab, content):
 def test_a_lab_that_was_copied_instead_of_fetched_keeps_its_answers(lab, tmp_path):
     copied = FetchedLab(lab.released, tmp_path / "other/votes")
     copied.folder.mkdir(parents=True)
-    (copied.folder / "votes.ipynb").write_text(json.dumps(notebook(answer("mine"))))
+    (copied.folder / "votes.ipynb").write_text(json.dumps(notebook(answer("mine"))), encoding="utf-8")
     copied.update()
     assert sources_in(copied) == ["fixed", "mine"]
 
@@ -184,6 +187,6 @@ def test_a_notebook_whose_metadata_was_stripped_keeps_its_answers(lab):
     own = json.loads((lab.folder / "votes.ipynb").read_bytes())
     for part in (own, *own["cells"]):
         del part["metadata"]
-    (lab.folder / "votes.ipynb").write_text(json.dumps(own))
+    (lab.folder / "votes.ipynb").write_text(json.dumps(own), encoding="utf-8")
     lab.update()
     assert sources_in(lab) == ["fixed", "mine"]

@@ -31,7 +31,9 @@ def run_python(*arguments: str) -> subprocess.CompletedProcess[str]:
 
 
 def test_ci_covers_every_supported_python_version():
-    supported = SpecifierSet(tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["requires-python"])
+    supported = SpecifierSet(
+        tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["requires-python"]
+    )
     matrix = workflow("tests")["jobs"]["library"]["strategy"]["matrix"]
     assert matrix["python"] == list(supported.filter(f"3.{minor}" for minor in range(100)))
 

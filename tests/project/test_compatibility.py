@@ -173,7 +173,7 @@ def test_neither_a_development_version_nor_a_recorded_release_is_recorded(versio
 @pytest.mark.slow
 @for_each()
 def test_every_public_name_still_exists_and_accepts_its_old_arguments(release):
-    entries = (release / "names.txt").read_text().splitlines()
+    entries = (release / "names.txt").read_text(encoding="utf-8").splitlines()
     if sys.platform != "linux":
         entries = [entry for entry in entries if not entry.startswith("autograder")]
     assert [problem for entry in entries if (problem := incompatibility(entry))] == []
@@ -199,7 +199,7 @@ def test_a_missing_name_or_changed_signature_is_reported(entry, message):
 @for_each()
 def test_every_command_still_accepts_its_old_options(release):
     current = commands()
-    for command, options in json.loads((release / "commands.json").read_text()).items():
+    for command, options in json.loads((release / "commands.json").read_text(encoding="utf-8")).items():
         assert command in current, f"`ds101 {command}` is missing. If it was renamed, keep a hidden alias."
         missing = set(options.split()) - set(current[command].split())
         assert not missing, f"`ds101 {command}` no longer accepts {missing}. Keep old options as hidden aliases."

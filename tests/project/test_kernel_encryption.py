@@ -28,7 +28,7 @@ def server_info(server, runtime):
     assert server.poll() is None
     with suppress(OSError, ValueError):
         (path,) = runtime.glob("jpserver-*.json")
-        info = json.loads(path.read_text())
+        info = json.loads(path.read_text(encoding="utf-8"))
         # Jupyter writes that file before it starts to listen.
         socket.create_connection(("127.0.0.1", info["port"])).close()
         return info
@@ -48,13 +48,13 @@ def start_kernel(server, runtime):
 @pytest.mark.parametrize("has_curve", [pytest.param(True, marks=pytest.mark.needs("kernel encryption")), False])
 def test_a_jupyterlab_kernel_runs_code_and_encrypts_its_traffic_if_supported(has_curve, tmp_path):
     folders = {f"JUPYTER_{name}_DIR": str(tmp_path / name) for name in ("RUNTIME", "CONFIG", "DATA")}
-    with (tmp_path / "log").open("w") as log:
+    with (tmp_path / "log").open("w", encoding="utf-8") as log:
         command = [sys.executable, "-c", SERVER, str(has_curve)]
         server = subprocess.Popen(command, cwd=tmp_path, env=os.environ | folders, stdout=log, stderr=log)
     client = BlockingKernelClient()
     try:
         connection_file = start_kernel(server, tmp_path / "RUNTIME")
-        assert ("curve_secretkey" in json.loads(connection_file.read_text())) == has_curve
+        assert ("curve_secretkey" in json.loads(connection_file.read_text(encoding="utf-8"))) == has_curve
         client.load_connection_file(str(connection_file))
         client.start_channels(hb=False)
         reply = client.execute("", user_expressions={"answer": "6 * 7"}, reply=True, timeout=120)
@@ -63,7 +63,7 @@ def test_a_jupyterlab_kernel_runs_code_and_encrypts_its_traffic_if_supported(has
         client.stop_channels()
         server.terminate()
         server.wait()
-    assert (start.NOT_ENCRYPTED in (tmp_path / "log").read_text()) != has_curve
+    assert (start.NOT_ENCRYPTED in (tmp_path / "log").read_text(encoding="utf-8")) != has_curve
 
 
 @pytest.mark.slow

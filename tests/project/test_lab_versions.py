@@ -75,22 +75,25 @@ def test_a_digest_covers_points_cases_trials_settings_and_sizes_but_not_function
 
 def test_only_a_new_version_can_be_recorded(tmp_path):
     path = tmp_path / "digests.json"
-    path.write_text('{"lab01": {"2": "old"}}')
+    path.write_text('{"lab01": {"2": "old"}}', encoding="utf-8")
     released = {"lab01": 2}
     for version, message in ((2, "Raise its version"), (1, "can only increase"), (4, "Set it to 3")):
         with pytest.raises(SystemExit, match=message):
             record_versions(path, {"lab02": 1, "lab01": version}, {"lab02": "first", "lab01": "new"}, released)
-        assert path.read_text() == '{"lab01": {"2": "old"}}'
+        assert path.read_text(encoding="utf-8") == '{"lab01": {"2": "old"}}'
     record_versions(path, {"lab01": 3}, {"lab01": "new"}, released)
-    assert json.loads(path.read_text()) == {"lab01": {"2": "old", "3": "new"}}
+    assert json.loads(path.read_text(encoding="utf-8")) == {"lab01": {"2": "old", "3": "new"}}
 
 
 def test_a_version_can_be_recorded_again_or_withdrawn_until_it_is_released(tmp_path):
     path = tmp_path / "digests.json"
-    path.write_text('{"lab01": {"2": "old", "3": "new"}, "lab14": {"1": "first"}}')
+    path.write_text('{"lab01": {"2": "old", "3": "new"}, "lab14": {"1": "first"}}', encoding="utf-8")
     record_versions(path, {"lab01": 3, "lab14": 1}, {"lab01": "newer", "lab14": "second"}, {"lab01": 2})
-    assert json.loads(path.read_text()) == {"lab01": {"2": "old", "3": "newer"}, "lab14": {"1": "second"}}
+    assert json.loads(path.read_text(encoding="utf-8")) == {
+        "lab01": {"2": "old", "3": "newer"},
+        "lab14": {"1": "second"},
+    }
     with pytest.raises(SystemExit, match="Raise its version"):
         record_versions(path, {"lab01": 3}, {"lab01": "newest"}, {"lab01": 3})
     record_versions(path, {"lab01": 2}, {"lab01": "old"}, {"lab01": 2})
-    assert json.loads(path.read_text())["lab01"] == {"2": "old"}
+    assert json.loads(path.read_text(encoding="utf-8"))["lab01"] == {"2": "old"}

@@ -23,7 +23,7 @@ INDEXED = [package for package in PACKAGES if not OF_ONE_LAB.search(package.as_p
 
 @pytest.mark.parametrize("package", INDEXED, ids=lambda package: ".".join(package.parts[len(LIBRARY.parts) - 1 :]))
 def test_a_package_docstring_lists_its_files(package):
-    docstring = ast.get_docstring(ast.parse((package / "__init__.py").read_text())) or ""
+    docstring = ast.get_docstring(ast.parse((package / "__init__.py").read_text(encoding="utf-8"))) or ""
     listed = "\n".join(re.findall(r"^- .*(?:\n  .*)*", docstring, re.MULTILINE))
     named = {name.replace("NN", "??") for name in re.findall(r"(?<![\w./])\w+(?:\.py\b|/)", listed)}
     modules = [path.name for path in package.glob("[!_]*.py")]
@@ -84,7 +84,7 @@ def test_every_link_to_a_section_of_the_pages_for_contributors_has_its_heading()
 @pytest.mark.slow
 def test_every_example_in_a_docstring_runs():
     for path in (path for package in PACKAGES for path in package.glob("*.py")):
-        for node in ast.walk(ast.parse(path.read_text())):
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef):
                 example = re.search(r"\n\n {4}.*", ast.get_docstring(node) or "")
                 assert not example, f"{path}: begin the lines of the example with >>>, so that it runs: {example[0]}"

@@ -63,7 +63,7 @@ def test_an_area_or_a_lab_is_tested_without_the_linters(variable, option):
 
 
 def test_ci_runs_all_of_make_test_all():
-    targets = re.findall(r"^make (\S+)$", (ROOT / ".ci/run").read_text(), re.MULTILINE)
+    targets = re.findall(r"^make (\S+)$", (ROOT / ".ci/run").read_text(encoding="utf-8"), re.MULTILINE)
     assert targets[0] == "test"
     assert pytest_selections(*targets) == pytest_selections("test-all")
 
@@ -90,7 +90,7 @@ def ordinary_user(tmp_path: Path) -> str:
     for name in ("sh", "apt-get"):
         if path := shutil.which(name):
             (tmp_path / name).symlink_to(path)
-    (tmp_path / "id").write_text("#!/bin/sh\necho 1000\n")
+    (tmp_path / "id").write_text("#!/bin/sh\necho 1000\n", encoding="utf-8")
     (tmp_path / "id").chmod(0o755)
     return str(tmp_path)
 

@@ -33,7 +33,7 @@ def python(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", environment], check=True)
     site = next(environment.glob("lib/python*/site-packages"))
     zipfile.ZipFile(wheel).extractall(site)
-    (site / "libraries.pth").write_text(sysconfig.get_path("purelib"))
+    (site / "libraries.pth").write_text(sysconfig.get_path("purelib"), encoding="utf-8")
     return environment / "bin/python"
 
 
@@ -79,10 +79,10 @@ def test_the_course_is_copied_to_the_home_folder_without_overwriting_anything(py
     assert not any(cell.get("outputs") for cell in cells), "Outputs would give away the answers."
     assert any(cell["cell_type"] == "code" for cell in cells)
     lab = folder / "labs/lab01-framing/lab01-framing.ipynb"
-    lab.write_text("a week's work")
+    lab.write_text("a week's work", encoding="utf-8")
     (folder / "course/quizzes/00.toml").unlink()
     assert course_folder(python, home) == str(folder)
-    assert lab.read_text() == "a week's work"
+    assert lab.read_text(encoding="utf-8") == "a week's work"
     assert (folder / "course/quizzes/00.toml").is_file(), "A missing file should be restored."
 
 
@@ -92,12 +92,12 @@ def test_a_chapter_is_refreshed_until_the_student_saves_it(python, home):
     unsaved, saved = (
         home / "ds101-course/course" / name for name in ("00-start-here.ipynb", "05-time-and-concurrency.ipynb")
     )
-    text = unsaved.read_text()
+    text = unsaved.read_text(encoding="utf-8")
     for chapter, mtime in ((unsaved, UNSAVED_MTIME), (saved, None)):
-        chapter.write_text("an older edition")
+        chapter.write_text("an older edition", encoding="utf-8")
         os.utime(chapter, mtime and (mtime, mtime))
     course_folder(python, home)
-    assert (unsaved.read_text(), saved.read_text()) == (text, "an older edition")
+    assert (unsaved.read_text(encoding="utf-8"), saved.read_text(encoding="utf-8")) == (text, "an older edition")
 
 
 def test_a_clone_keeps_the_students_chapters_in_a_separate_folder(tmp_path):
@@ -105,15 +105,15 @@ def test_a_clone_keeps_the_students_chapters_in_a_separate_folder(tmp_path):
     (clone / "course/quizzes").mkdir(parents=True)
     (clone / "pyproject.toml").touch()
     cell = {"cell_type": "code", "source": "1 + 1", "outputs": [{"text": "2"}], "execution_count": 1}
-    (clone / "course/00-start-here.ipynb").write_text(json.dumps({"cells": [cell]}))
-    (clone / "course/quizzes/00.toml").write_text("a quiz")
+    (clone / "course/00-start-here.ipynb").write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
+    (clone / "course/quizzes/00.toml").write_text("a quiz", encoding="utf-8")
     assert ds101.student_copy.start.student_chapters_folder(clone) == "my-chapters"
     chapter = clone / "my-chapters/00-start-here.ipynb"
-    assert json.loads(chapter.read_text())["cells"] == [cell | {"outputs": [], "execution_count": None}]
-    assert (clone / "my-chapters/quizzes/00.toml").read_text() == "a quiz"
-    chapter.write_text("my notes")
+    assert json.loads(chapter.read_text(encoding="utf-8"))["cells"] == [cell | {"outputs": [], "execution_count": None}]
+    assert (clone / "my-chapters/quizzes/00.toml").read_text(encoding="utf-8") == "a quiz"
+    chapter.write_text("my notes", encoding="utf-8")
     ds101.student_copy.start.student_chapters_folder(clone)
-    assert chapter.read_text() == "my notes"
+    assert chapter.read_text(encoding="utf-8") == "my notes"
 
 
 @pytest.mark.extended

@@ -17,7 +17,7 @@ from requirements import require
 
 import ds101
 
-PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 EXTRAS = PROJECT["optional-dependencies"]
 
 
@@ -46,14 +46,14 @@ def requirements(*groups: list[str]) -> dict[str, Requirement]:
 def locked() -> dict[str, list[str]]:
     """Return the pinned versions of each package. There may be a different one for each Python version."""
     pins: dict[str, list[str]] = {}
-    text = (ROOT / "requirements.lock").read_text()
+    text = (ROOT / "requirements.lock").read_text(encoding="utf-8")
     for name, version in re.findall(r"^([\w.-]+)(?:\[.*\])?==([\w.!+-]+)", text, re.M):
         pins.setdefault(canonicalize_name(name), []).append(version)
     return pins
 
 
 def test_the_conda_environment_has_the_same_version_ranges_as_pyproject():
-    listed = yaml.safe_load((ROOT / "environment.yml").read_text())["dependencies"]
+    listed = yaml.safe_load((ROOT / "environment.yml").read_text(encoding="utf-8"))["dependencies"]
     (python,) = (line.removeprefix("python=") for line in listed if str(line).startswith("python"))
     assert re.fullmatch(r"3\.\d+", python), "Binder only understands the form `python=X.Y`."
     assert python in SpecifierSet(PROJECT["requires-python"])
@@ -71,14 +71,14 @@ def test_the_lock_file_pins_every_dependency():
 
 @pytest.mark.parametrize("name", ["requirements.lock", "requirements-student.lock", "requirements-hub.lock"])
 def test_a_lock_file_has_a_hash_for_every_pin_and_no_urls(name):
-    entries = re.split(r"\n(?=\S)", (ROOT / name).read_text().strip())
+    entries = re.split(r"\n(?=\S)", (ROOT / name).read_text(encoding="utf-8").strip())
     assert not [entry for entry in entries if "--hash=sha256:" not in entry]
     assert not [entry for entry in entries if "://" in entry or "--find-links" in entry or " @ " in entry]
 
 
 @pytest.mark.parametrize("name", ["Makefile", "maintain.mk"])
 def test_every_make_target_has_help_text(name):
-    makefile = (ROOT / name).read_text()
+    makefile = (ROOT / name).read_text(encoding="utf-8")
     targets = " ".join(re.findall(r"^\.PHONY: (.*)$", makefile, re.M)).split()
     documented = re.findall(r"^([a-z-]+):.*## \S", makefile, re.M)
     assert sorted(documented) == sorted(targets)
@@ -141,11 +141,11 @@ def test_the_readme_links_to_every_documentation_page():
 
 
 def test_the_version_is_the_same_everywhere():
-    citation = yaml.safe_load((ROOT / "CITATION.cff").read_text())
-    newest = re.search(r"^## (\S+)", (ROOT / "CHANGELOG.md").read_text(), re.M)[1]
+    citation = yaml.safe_load((ROOT / "CITATION.cff").read_text(encoding="utf-8"))
+    newest = re.search(r"^## (\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.M)[1]
     assert {citation["version"], newest} == {ds101.__version__}
 
 
 def test_the_development_container_runs_make_install():
-    container = json.loads((ROOT / ".devcontainer/devcontainer.json").read_text())
+    container = json.loads((ROOT / ".devcontainer/devcontainer.json").read_text(encoding="utf-8"))
     assert container["postCreateCommand"] == "make install"

@@ -37,7 +37,7 @@ def run(tmp_path):
     """Return a function that runs pytest with our plugins on a test file, and returns the completed process."""
 
     def run_pytest(source, *options, ci=""):
-        (tmp_path / "test_sample.py").write_text("import pytest\n" + textwrap.dedent(source))
+        (tmp_path / "test_sample.py").write_text("import pytest\n" + textwrap.dedent(source), encoding="utf-8")
         plugins = [f"-p{name}" for name in PLUGINS]
         environment = os.environ | {
             "PYTHONPATH": str(ROOT / "tests/support"),

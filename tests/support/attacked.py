@@ -52,7 +52,7 @@ class GradedClass:
 
     def feedback(self, student: str) -> str:
         path = self.course.root / "feedback" / student / LAB / f"{LAB}.html"
-        return path.read_text() if path.is_file() else ""
+        return path.read_text(encoding="utf-8") if path.is_file() else ""
 
     def explanation_for(self, student: str) -> str:
         """Return all the text that explains a student's grade: reasons, notes and reports."""
@@ -72,7 +72,7 @@ def make_short_course(root: Path) -> Course:
     source = nbformat.read(path, as_version=4)
     shorten(source)
     nbformat.write(source, path)
-    with (root / "nbgrader_config.py").open("a") as file:
+    with (root / "nbgrader_config.py").open("a", encoding="utf-8") as file:
         file.write(f"\nc.Ds101.secret = 'the same in all courses'\nc.Ds101.limits = {LIMITS!r}\n")
     return open_course(course.root)
 

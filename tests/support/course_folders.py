@@ -49,12 +49,12 @@ def files_in(folder: Path) -> dict[str, tuple[bytes, int, int]]:
 
 def write(path: Path, text: str = "text") -> Path:
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text)
+    path.write_text(text, encoding="utf-8")
     return path
 
 
 def edit(path: Path, old: str, new: str) -> None:
     """Replace the first occurrence of a string in a file."""
-    text = path.read_text()
+    text = path.read_text(encoding="utf-8")
     assert old in text
-    path.write_text(text.replace(old, new, 1))
+    path.write_text(text.replace(old, new, 1), encoding="utf-8")

@@ -52,7 +52,7 @@ class Container:
             path.write_bytes(content)
         log = self.shell(RUN, with_bubblewrap=with_bubblewrap)
         results = self.autograder / "results"
-        users = set((results / "users").read_text().split()) - {"0"}
+        users = set((results / "users").read_text(encoding="utf-8").split()) - {"0"}
         return Run(json.loads((results / "results.json").read_bytes()), log, users)
 
     def shell(self, script: str, *, with_bubblewrap: bool = True) -> str:

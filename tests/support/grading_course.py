@@ -86,7 +86,7 @@ def submit(course: Course, student: str, *, do: str = "", notebook: NotebookNode
     folder.mkdir(parents=True, exist_ok=True)
     content = notebook if isinstance(notebook, bytes) else nbformat.writes(notebook or released()).encode()
     (folder / f"{LAB}.ipynb").write_bytes(content)
-    (folder / "do.txt").write_text(f"{course.root / CALLS}\n{student}\n{do}")
+    (folder / "do.txt").write_text(f"{course.root / CALLS}\n{student}\n{do}", encoding="utf-8")
     return folder
 
 

@@ -28,7 +28,7 @@ class Program:
     log: Path
 
     def output(self) -> str:
-        return self.log.read_text(errors="replace")
+        return self.log.read_text(errors="replace", encoding="utf-8")
 
     def finished(self) -> bool:
         return self.process.poll() is not None

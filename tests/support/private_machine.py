@@ -81,7 +81,7 @@ def _add_users() -> None:
             entries["passwd"] += f"{user}:x:{number}:{number}::{home_of(user)}:/bin/sh\n"
             entries["group"] += f"{user}:x:{number}:\n"
     for name, lines in entries.items():
-        Path("/srv", name).write_text(lines + Path("/etc", name).read_text())
+        Path("/srv", name).write_text(lines + Path("/etc", name).read_text(encoding="utf-8"), encoding="utf-8")
         _mount("--bind", f"/srv/{name}", f"/etc/{name}")
 
 

@@ -129,7 +129,7 @@ def _convert(path: Path, files: Iterator[_File], target: IO[bytes], outcome: Out
                     f"{path} exceeds the limit of {MAX_FILES:,} files or {MAX_BYTES >> 30} GB. Collect it in parts."
                 )
             try:
-                content = file.open() if file.open else None
+                content = file.open() if file.open else None  # no encoding, because this is not a path
             except KeyError:  # The target of a hard link is missing.
                 content = None
             if content is None:

@@ -20,14 +20,16 @@ limit_file = folder / "limit"
 
 node = Node()
 lock = threading.Lock()
-limit = int(limit_file.read_text()) if limit_file.exists() else 0  # No number from here on has been used.
+limit = (
+    int(limit_file.read_text(encoding="utf-8")) if limit_file.exists() else 0
+)  # No number from here on has been used.
 next_number = limit
 
 
 def save(new_limit: int) -> None:
     """Replace the file atomically, so that a crash leaves either the old limit or the new one."""
     temporary = folder / "limit.tmp"
-    with temporary.open("w") as file:
+    with temporary.open("w", encoding="utf-8") as file:
         file.write(str(new_limit))
         file.flush()
         os.fsync(file.fileno())

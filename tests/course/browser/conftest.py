@@ -45,14 +45,14 @@ def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
         "JUPYTER_RUNTIME_DIR": str(tmp_path / "runtime"),
     }
     log = tmp_path / "jupyterlab.log"
-    with log.open("w") as output:
+    with log.open("w", encoding="utf-8") as output:
         lab = subprocess.Popen(
             ["make", "start"], cwd=clone, env=environment, stdout=output, stderr=output, process_group=0
         )
     try:
-        eventually(lambda: ADDRESS.search(log.read_text()) or lab.poll() is not None, LONG_TIMEOUT)
-        match = ADDRESS.search(log.read_text())
-        assert match, log.read_text()
+        eventually(lambda: ADDRESS.search(log.read_text(encoding="utf-8")) or lab.poll() is not None, LONG_TIMEOUT)
+        match = ADDRESS.search(log.read_text(encoding="utf-8"))
+        assert match, log.read_text(encoding="utf-8")
         yield lab.pid, match[0]
     finally:
         with suppress(ProcessLookupError, subprocess.TimeoutExpired):  # JupyterLab occasionally hangs during shutdown.

@@ -101,7 +101,7 @@ def test_answers_survive_a_reload_and_a_new_kernel(server, page, clone):
     for answer in answers:
         answer.check()
     file = clone / "course/.ds101-answers.json"
-    wait_until(lambda: file.exists() and len(json.loads(file.read_text())) == 2, LONG_TIMEOUT)
+    wait_until(lambda: file.exists() and len(json.loads(file.read_text(encoding="utf-8"))) == 2, LONG_TIMEOUT)
     saved(page, notebook, all_have_run)
 
     page.reload()

@@ -156,7 +156,11 @@ def test_hidden_tests_and_solutions_are_never_shown(attacked: AttackedClass) -> 
     hidden = secrets()
     for name in students_of(attacked):
         folder = attacked.course.root / "submitted" / name / LAB
-        own = "".join(path.read_text(errors="replace") for path in folder.glob("*.ipynb") if not path.is_symlink())
+        own = "".join(
+            path.read_text(errors="replace", encoding="utf-8")
+            for path in folder.glob("*.ipynb")
+            if not path.is_symlink()
+        )
         seen = strings(attacked.notebook(name)) + "\n" + text_of(attacked.feedback(name))
         shown = {line for line in hidden if line in seen and json.dumps(line)[1:-1] not in own}
         assert not shown, name

@@ -67,7 +67,9 @@ def test_mutants_use_the_own_labs_and_the_copies_of_the_current_course(course):
 
 
 def test_the_gradescope_archive_has_the_own_specifications_but_no_material(course):
-    specification = Template((TEMPLATES / "given.py.txt").read_text()).substitute(lab="lab50", title="Office")
+    specification = Template((TEMPLATES / "given.py.txt").read_text(encoding="utf-8")).substitute(
+        lab="lab50", title="Office"
+    )
     write(course / own_labs.SPECIFICATIONS / "lab50/__init__.py", specification)
     write(course / own_labs.SOLUTIONS / "lab50_office.py", "the answer is 1234567")
     (course / own_labs.SPECIFICATIONS / "lab50/link.py").symlink_to(course / own_labs.SOLUTIONS / "lab50_office.py")

@@ -114,9 +114,9 @@ def test_copying_needs_a_course_folder(tmp_path, monkeypatch):
 
 def test_copying_keeps_an_existing_quiz_and_refuses_an_edited_working_copy(root):
     (root / "course/quizzes").mkdir(parents=True)
-    (root / "course/quizzes/07.toml").write_text("# ours")
+    (root / "course/quizzes/07.toml").write_text("# ours", encoding="utf-8")
     assert "Kept course/quizzes/07.toml" in ds101("copy 07")
-    assert (root / "course/quizzes/07.toml").read_text() == "# ours"
+    assert (root / "course/quizzes/07.toml").read_text(encoding="utf-8") == "# ours"
     ours = edit(root / LAB_NOTEBOOK, "Mara", "Nora")
     assert "You have edited solutions/lab01-framing" in refusal("copy lab01")
     assert "lab01-framing is built in" in refusal("notebooks lab01")
@@ -143,11 +143,13 @@ def test_a_copy_with_a_newer_original_is_reported_until_it_is_reviewed(root, mat
 
 def test_a_copied_deck_still_builds_after_an_upgrade_has_changed_its_chapter(root):
     ds101("copy 07 --deck")
-    (root / DECK).write_text("## Ours\n\n```{output} a_cell_of_an_earlier_release\n```\n\n## Kept\n\nOur text\n")
+    (root / DECK).write_text(
+        "## Ours\n\n```{output} a_cell_of_an_earlier_release\n```\n\n## Kept\n\nOur text\n", encoding="utf-8"
+    )
     assert "must occur in exactly one code cell" in refusal("slides 07")
 
     record = root / "ds101-course.json"
-    edit(record, json.loads(record.read_text())["copies"][DECK], "an earlier digest")
+    edit(record, json.loads(record.read_text(encoding="utf-8"))["copies"][DECK], "an earlier digest")
     output = ds101("slides 07")
     assert "line 3" in output
     assert "has a newer original" in output
@@ -172,11 +174,11 @@ def test_an_edited_working_copy_is_reported_after_each_change_of_its_original(ro
 def test_a_copied_lab_is_rebuilt_and_deleting_it_restores_the_built_in_one(root):
     ds101("copy lab01")
     assert (root / LAB_NOTEBOOK).read_bytes() == (ROOT / LAB_NOTEBOOK).read_bytes()
-    (root / LAB).write_text(SHORT_LAB)
+    (root / LAB).write_text(SHORT_LAB, encoding="utf-8")
     assert ds101("notebooks").splitlines() == [f"wrote {LAB_NOTEBOOK}", f"wrote {RELEASED}"]
     assert "Our own words" in (root / RELEASED).read_text("utf-8")
     assert "a secret" not in (root / RELEASED).read_text("utf-8")
-    (root / "solutions/lab01-framing/data.csv").write_text("1,2")
+    (root / "solutions/lab01-framing/data.csv").write_text("1,2", encoding="utf-8")
 
     (root / LAB).unlink()
     open_course(root)
@@ -192,7 +194,9 @@ def test_a_copied_chapter_is_rebuilt_and_deleting_it_restores_the_built_in_one(r
     ds101("copy 07")
     assert ds101("notebooks --check") == ""
     by_hand = edit(root / CHAPTER_NOTEBOOK, "partition", "split")
-    (root / CHAPTER).write_text("Ours [@Lamport1978].\n\n```{bibliography}\n```\n\n```{code-cell}\n6 * 7\n```\n")
+    (root / CHAPTER).write_text(
+        "Ours [@Lamport1978].\n\n```{bibliography}\n```\n\n```{code-cell}\n6 * 7\n```\n", encoding="utf-8"
+    )
     assert ds101("notebooks --check", status=1).endswith("). Run `ds101 notebooks`.\n")
     assert "may contain your changes" in ds101("notebooks 7")
     assert saved(root) == {Path(CHAPTER_NOTEBOOK).name: by_hand}
@@ -212,18 +216,18 @@ def test_a_copied_chapter_is_rebuilt_and_deleting_it_restores_the_built_in_one(r
 @pytest.mark.notebook
 def test_an_own_chapter_gets_its_header_from_the_course_map_and_its_deck_from_slides(root):
     ds101("copy map")
-    with (root / "course/map.toml").open("a") as file:
+    with (root / "course/map.toml").open("a", encoding="utf-8") as file:
         file.write('[16-ours]\ntitle = "Our topic"\ntopic = "x"\nminutes = 5\nprerequisites = []\nobjectives = []\n')
     (root / "course/source").mkdir()
     (root / "course/source/16-ours.md").write_bytes(b"\xff")
     assert refusal("notebooks").startswith(f"{root}/course/source/16-ours.md is not UTF-8")
-    (root / "course/source/16-ours.md").write_text("```{code-cell}\nprint(111 * 111)\n```\n")
+    (root / "course/source/16-ours.md").write_text("```{code-cell}\nprint(111 * 111)\n```\n", encoding="utf-8")
     assert ds101("notebooks") == "wrote course/16-ours.ipynb\n"
     assert "Our topic" in (root / "course/16-ours.ipynb").read_text("utf-8")
 
     assert f"Write one in {root}/slides/16-ours.md." in refusal("slides 16")
     (root / "slides").mkdir()
-    (root / "slides/16-ours.md").write_text("## A result\n\n```{output} 111\n```\n")
+    (root / "slides/16-ours.md").write_text("## A result\n\n```{output} 111\n```\n", encoding="utf-8")
     (root / "slides/16-typo.md").touch()
     assert "16-typo.md is not used" in ds101("slides 16")
     assert "12321" in (root / "build/slides/16-ours.html").read_text("utf-8")
@@ -236,7 +240,7 @@ def test_a_copied_deck_takes_the_place_of_the_built_in_one(root):
     ds101("slides 7")
     assert "Chapter 07" in page.read_text("utf-8")
     ds101("copy 07 --deck")
-    (root / DECK).write_text("## Our slide\n\n![A picture](images/none.svg)\n")
+    (root / DECK).write_text("## Our slide\n\n![A picture](images/none.svg)\n", encoding="utf-8")
     assert f"is not a file in {root}/slides or {root}/course." in refusal("slides 7")
     edit(root / DECK, "none", "07-proof")
     ds101("slides 7")
@@ -252,7 +256,7 @@ def test_a_clone_can_have_a_chapter_outside_the_map_with_a_deck_in_slides(tmp_pa
     }
     for name, text in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text)
+        (tmp_path / name).write_text(text, encoding="utf-8")
     monkeypatch.chdir(tmp_path)
     assert "(2 slides)" in ds101("slides")
     assert "<title>Chapter 16: Our title</title>" in (tmp_path / "build/slides/16-ours.html").read_text("utf-8")

@@ -52,7 +52,9 @@ def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(install
         folder = course / "submitted" / submission.student / LAB
         folder.mkdir(parents=True)
         nbformat.write(submission.notebook, folder / f"{LAB}.ipynb")
-        (folder / "notes.txt").write_text("With a restrictive umask, the kernel must still get a copy of this file.")
+        (folder / "notes.txt").write_text(
+            "With a restrictive umask, the kernel must still get a copy of this file.", encoding="utf-8"
+        )
 
     environment.run("sh", "-c", "umask 077 && ds101 grade lab01 --jobs 1", cwd=course)
 

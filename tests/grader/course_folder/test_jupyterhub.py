@@ -121,8 +121,10 @@ def hub(wheels, scratch):
     private.pip_install("--no-deps", *wheels)
     os.chown(private.folder, USER_IDS[INSTRUCTOR], USER_IDS[INSTRUCTOR])
     private.folder.chmod(0o700)
-    (shared.site_packages / "ds101.pth").write_text("/srv/ds101\n")
-    (shared.prefix / "bin/ds101").write_text(SCRIPT.format(python=shared.python, module="ds101.cli", name="main"))
+    (shared.site_packages / "ds101.pth").write_text("/srv/ds101\n", encoding="utf-8")
+    (shared.prefix / "bin/ds101").write_text(
+        SCRIPT.format(python=shared.python, module="ds101.cli", name="main"), encoding="utf-8"
+    )
     (shared.prefix / "bin/ds101").chmod(0o755)
     node = Path(shutil.which("node")).resolve().parent
     paths = {
@@ -144,7 +146,7 @@ def hub(wheels, scratch):
         machine.path("/srv/ds101/.venv").symlink_to(shared.prefix)  # start.py installs nothing into a link.
         install(hub)
         hub.port, *other_ports = free_ports(3)
-        with machine.path("/srv/hub/jupyterhub_config.py").open("a") as configuration:
+        with machine.path("/srv/hub/jupyterhub_config.py").open("a", encoding="utf-8") as configuration:
             configuration.write(TEST_SETTINGS.format(hub.port, *other_ports, token=TOKEN))
         start(hub, processes)
         yield hub
@@ -247,4 +249,4 @@ def grade_and_return_feedback(hub):
     assert hub.api(INSTRUCTOR, "formgrader/api/assignment/votes/release_feedback", {})["success"]
     hub.click("fetch_feedback")
     (feedback,) = hub.student_file("labs/votes/feedback").glob("*/votes.html")
-    assert "4.0 / 4.0" in feedback.read_text()
+    assert "4.0 / 4.0" in feedback.read_text(encoding="utf-8")

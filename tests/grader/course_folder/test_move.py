@@ -34,7 +34,7 @@ OWN = (
 
 def add_supplied_files(clone: Path) -> Path:
     for name in SUPPLIED:
-        write(clone / name, (ROOT / name).read_text())
+        write(clone / name, (ROOT / name).read_text(encoding="utf-8"))
     return clone
 
 
@@ -146,7 +146,7 @@ def test_edits_to_supplied_files_are_saved_and_listed_with_their_replacements(tm
     output = move(clone)
     saved = {DECK, PROPERTY, SOURCE, "nbgrader_config.py", "ds101/my_helper.py"}
     assert set(files_in(root / "edits-from-clone")) == {*saved, "README.txt"}
-    assert (root / "edits-from-clone/README.txt").read_text() in output
+    assert (root / "edits-from-clone/README.txt").read_text(encoding="utf-8") in output
     for advice in ("`ds101 copy 07 --deck`", "`ds101 copy lab01`", f"{CHAPTER} (deleted)", "no replacement"):
         assert advice in output
     (setting,) = (line.strip() for line in output.splitlines() if "c.Ds101.points =" in line)
@@ -170,7 +170,7 @@ def test_without_a_history_edits_are_found_by_comparing_with_the_installed_relea
 @pytest.mark.parametrize("file", ["my_course.py", "nbgrader_config.py"])
 def test_a_postgresql_gradebook_moves_as_a_setting(clone, file):
     url = "postgresql://grader:hunter2@/grades?host=/nonexistent"
-    with (clone / file).open("a") as settings:
+    with (clone / file).open("a", encoding="utf-8") as settings:
         settings.write(f"c.CourseDirectory.db_url = {url!r}\nc.Ds101.secret = 'kept'\n")
     output = move(clone)
     assert "The gradebook stays in postgresql://grader:***@" in output

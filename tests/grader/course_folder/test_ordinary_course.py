@@ -62,7 +62,7 @@ def user_configuration(tmp_path, monkeypatch):
 def small_course(root, settings=None, source="source"):
     write(root / source / "ps1/problem.ipynb", [cell("square", SOLUTION, solution=True)])
     if settings is not None:
-        (root / "nbgrader_config.py").write_text(settings)
+        (root / "nbgrader_config.py").write_text(settings, encoding="utf-8")
     return root
 
 
@@ -88,7 +88,12 @@ def state(home):
         (notebook,) = book.find_submission("ps1", "ada").notebooks
         grades = {row.name: (row.auto_score, row.manual_score, row.needs_manual_grade) for row in notebook.grades}
         comments = {row.name: row.manual_comment for row in notebook.comments}
-        return grades, comments, notebook.late_submission_penalty, (home.parent / "export.csv").read_text()
+        return (
+            grades,
+            comments,
+            notebook.late_submission_penalty,
+            (home.parent / "export.csv").read_text(encoding="utf-8"),
+        )
 
 
 def files(folder):
@@ -109,16 +114,16 @@ def late_submission(home):
     essay = cell("why", "Because.", new=v4.new_markdown_cell, grade=True, solution=True, points=3)
     write(source / "problem.ipynb", [cell("square", SOLUTION, solution=True), *cells, essay])
     write(home / "fall/header.ipynb", [v4.new_markdown_cell("Write your name here.")])
-    (source / "own.txt").write_text("instructor")
-    (home / "nbgrader_config.py").write_text(CONFIGURATION)
-    (home / "hourly_penalty.py").write_text(PLUGIN)
+    (source / "own.txt").write_text("instructor", encoding="utf-8")
+    (home / "nbgrader_config.py").write_text(CONFIGURATION, encoding="utf-8")
+    (home / "hourly_penalty.py").write_text(PLUGIN, encoding="utf-8")
     stock(home, GenerateAssignment)
     folder = shutil.copytree(home / "fall/work/release/ps1", home / "fall/work/inbox/ada/ps1")
     notebook = nbformat.read(folder / "problem.ipynb", 4)
     notebook.cells[1].source, notebook.cells[-1].source = "def square(n): return n + n", "So <script>alert(1)</script>"
     nbformat.write(notebook, folder / "problem.ipynb")
-    (folder / "own.txt").write_text("student")
-    (folder / "timestamp.txt").write_text("2026-10-12 15:00:00 UTC")
+    (folder / "own.txt").write_text("student", encoding="utf-8")
+    (folder / "timestamp.txt").write_text("2026-10-12 15:00:00 UTC", encoding="utf-8")
     with Gradebook(f"sqlite:///{home / 'fall/grades.db'}") as book:
         book.update_or_create_assignment("ps1", duedate=datetime(2026, 10, 12, 12))
         book.add_student("ada", last_name="Lovelace")
@@ -156,7 +161,7 @@ def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path
     (row,) = csv.DictReader(io.StringIO(exported.stdout))
     assert (row["last_name"], row["ps1_final"], exported.stderr) == ("Lovelace", "7.8", "")
     ds101(graded, "feedback ps1")
-    page = (graded / "fall/work/feedback/ada/ps1/problem.html").read_text()
+    page = (graded / "fall/work/feedback/ada/ps1/problem.html").read_text(encoding="utf-8")
     assert "Good." in page
     assert "<script>alert(1)" not in page
     for command in ("grade ps1", "report ps1", "answers ps1"):
@@ -176,7 +181,7 @@ def test_the_doctor_does_not_claim_that_nbgrader_is_sandboxed(tmp_path):
 
 
 def test_a_course_needs_no_configuration_and_ignores_that_of_a_parent_folder(tmp_path, capsys):
-    (tmp_path / "nbgrader_config.py").write_text("raise RuntimeError")
+    (tmp_path / "nbgrader_config.py").write_text("raise RuntimeError", encoding="utf-8")
     root = small_course(tmp_path / "course")
     course = open_course(root / "source/ps1")
     assert (course.root, course.labs()) == (root, ["ps1"])
@@ -185,9 +190,13 @@ def test_a_course_needs_no_configuration_and_ignores_that_of_a_parent_folder(tmp
 
 def test_the_configuration_may_be_the_users_own(tmp_path, user_configuration):
     root = small_course(tmp_path / "course", source="masters")
-    user_configuration.write_text("c.CourseDirectory.source_directory = 'masters'\nc.Ds101.workers = 5\n")
+    user_configuration.write_text(
+        "c.CourseDirectory.source_directory = 'masters'\nc.Ds101.workers = 5\n", encoding="utf-8"
+    )
     assert (open_course(root).labs(), open_course(root).workers) == (["ps1"], 5)
-    user_configuration.write_text(f"{user_configuration.read_text()}c.CourseDirectory.root = {str(root)!r}")
+    user_configuration.write_text(
+        f"{user_configuration.read_text(encoding='utf-8')}c.CourseDirectory.root = {str(root)!r}", encoding="utf-8"
+    )
     assert open_course(tmp_path).root == root
 
 
@@ -212,7 +221,7 @@ def test_the_configuration_file_of_an_earlier_release_is_recognized(tmp_path):
 def test_outside_a_course_the_error_suggests_init(tmp_path, has_stray_file):
     write(tmp_path / "docs/source/guide/tutorial.ipynb", [v4.new_code_cell("1")])
     if has_stray_file:
-        (tmp_path / "nbgrader_config.py").write_text("c.CourseDirectory.course_id = 'other'")
+        (tmp_path / "nbgrader_config.py").write_text("c.CourseDirectory.course_id = 'other'", encoding="utf-8")
     with pytest.raises(CourseError, match=r"is not inside a course\. Create one with `ds101 init FOLDER`"):
         open_course(tmp_path / "docs")
 
@@ -255,7 +264,7 @@ def test_a_layout_that_ds101_cannot_read_is_refused(tmp_path):
 
 def test_my_course_py_gets_a_warning_in_an_ordinary_course(tmp_path, capsys):
     root = small_course(tmp_path / "course", "")
-    (root / "my_course.py").write_text("c.Ds101.workers = 2")
+    (root / "my_course.py").write_text("c.Ds101.workers = 2", encoding="utf-8")
     assert open_course(root).workers is None
     assert "my_course.py is not read in this course" in capsys.readouterr().err
 
@@ -264,7 +273,7 @@ def test_my_course_py_gets_a_warning_in_an_ordinary_course(tmp_path, capsys):
 @pytest.mark.parametrize("is_ordinary", [False, True])
 def test_a_misspelled_setting_gets_one_warning(tmp_path, capsys, name, is_ordinary):
     root: Path = small_course(tmp_path / "course", "") if is_ordinary else make_course(tmp_path / "course").root
-    (root / open_course(root).settings_file).write_text(f"c.{name} = 2\nc.Ds101.chapters = ['00']\n")
+    (root / open_course(root).settings_file).write_text(f"c.{name} = 2\nc.Ds101.chapters = ['00']\n", encoding="utf-8")
     open_course(root)
     open_course(root)
     (warning,) = capsys.readouterr().err.splitlines()

@@ -51,7 +51,7 @@ def course(tmp_path):
 
 
 def configured(course, points):
-    (course.root / "my_course.py").write_text(f"nan = float('nan')\nc.Ds101.points = {points!r}\n")
+    (course.root / "my_course.py").write_text(f"nan = float('nan')\nc.Ds101.points = {points!r}\n", encoding="utf-8")
     return open_course(course.root)
 
 
@@ -78,7 +78,7 @@ def assert_graded_with_overrides(course):
     with Gradebook(course.db_url) as book:
         submission = book.find_submission("ps1", "ada")
         assert (submission.score, submission.max_score) == (8.5, 12.5)
-    notebook = (course.root / "autograded/ada/ps1/ps1.ipynb").read_text()
+    notebook = (course.root / "autograded/ada/ps1/ps1.ipynb").read_text(encoding="utf-8")
     assert cell_points(notebook) == CELL_POINTS
     assert "7 of 7 points" in notebook
     assert stale_warnings(course) == []
@@ -131,7 +131,7 @@ def test_changing_the_setting_makes_grades_stale_and_changes_the_rubric(course):
     course = configured(course, {"lab01": {"frame format": 5, "reflection-limit": 3}})
     assert "regraded because the lab's points or cells changed: 1" in run(course)[1]
     assert (recorded(course)["ada"].grades["check-encode"].max_points, stale_warnings(course)) == (6, [])
-    page = write_answers(course, "lab01", None).read_text()
+    page = write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert "reflection-limit (3 points)" in page
     assert "Give 1.5 points for each" in page
 
@@ -170,7 +170,7 @@ def test_nbgraders_commands_use_the_points_even_if_they_changed_after_generating
     add_assignment(course)
     configured(course, {"ps1": {"why": 9}})
     nbgrader(course.root, "generate_assignment", "ps1")
-    assert cell_points((course.root / "labs/ps1/ps1.ipynb").read_text())["why"] == 9
+    assert cell_points((course.root / "labs/ps1/ps1.ipynb").read_text(encoding="utf-8"))["why"] == 9
     with Gradebook(course.db_url) as book:
         assert book.find_assignment("ps1").max_score == 15
     course = configured(course, {"ps1": POINTS})
@@ -200,7 +200,7 @@ def test_a_gradescope_archive_has_the_points_of_its_own_assignment(bubblewrap, c
 @pytest.mark.subprocess
 def test_check_uses_the_points_and_fails_for_a_broken_property_without_points(course, monkeypatch):
     configured(course, {"lab01": {"frame format": 7, "message size limit": 0}})
-    (course.root / "mine.py").write_text(ENCODE)
+    (course.root / "mine.py").write_text(ENCODE, encoding="utf-8")
     monkeypatch.chdir(course.root)
     result = CliRunner().invoke(app, ["check", "lab01", "mine.py"])
     assert "lab01: 7 of 7 points" in result.output

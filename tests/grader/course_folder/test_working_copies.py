@@ -19,12 +19,12 @@ def write_lab(root: Path, lab: str, text: str, outputs: tuple[str, ...] = ()) ->
     folder = root / "solutions" / lab
     folder.mkdir(parents=True, exist_ok=True)
     cell = {"cell_type": "code", "source": text, "metadata": {}, "outputs": outputs}
-    (folder / f"{lab}.ipynb").write_text(json.dumps({"cells": [cell], "metadata": {}}))
+    (folder / f"{lab}.ipynb").write_text(json.dumps({"cells": [cell], "metadata": {}}), encoding="utf-8")
 
 
 def contents(root: Path) -> list[str]:
     notebooks = (root / "solutions" / lab / f"{lab}.ipynb" for lab in LABS)
-    return [json.loads(path.read_text())["cells"][0]["source"] for path in notebooks]
+    return [json.loads(path.read_text(encoding="utf-8"))["cells"][0]["source"] for path in notebooks]
 
 
 @pytest.fixture
@@ -36,7 +36,7 @@ def install(tmp_path, monkeypatch):
     def install(text: str) -> None:
         for lab in LABS:
             write_lab(material, lab, text)
-            (material / "solutions" / lab / "data.txt").write_text(text)
+            (material / "solutions" / lab / "data.txt").write_text(text, encoding="utf-8")
             (material / "solutions" / f"{lab.replace('-', '_')}.py").touch()
 
     return install
@@ -72,7 +72,7 @@ def test_an_edited_working_copy_survives_an_upgrade(root, install):
 
 def test_a_damaged_manifest_does_not_endanger_an_edit(root):
     write_lab(root, LABS[0], "mine")
-    (root / "solutions" / MANIFEST).write_text("[1")
+    (root / "solutions" / MANIFEST).write_text("[1", encoding="utf-8")
     update_working_copies(root)
     assert contents(root) == ["mine", "old"]
 

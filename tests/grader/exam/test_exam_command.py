@@ -66,7 +66,7 @@ def correct_answers(folder):
 
 
 def test_a_students_exam_does_not_change_when_others_join_or_leave():
-    Path("class.csv").write_text("id,first_name\nada,Ada\nben,Ben\n")
+    Path("class.csv").write_text("id,first_name\nada,Ada\nben,Ben\n", encoding="utf-8")
     run("class.csv", *QUICK)
     ada, ben = articles()
     Path("class.csv").write_bytes("\ufeffid;first_name\r\nzoë;Zoë\r\ncy;Cy\r\nben;Ben\r\n".encode())
@@ -118,7 +118,13 @@ def test_the_students_file_contains_no_worked_answer(exported):
         (("--question", "paxos-value"), None, "other questions"),
         ((), lambda record: record.unlink(), "no valid record"),
         ((), lambda record: record.write_bytes(b"\xff{"), "no valid record"),
-        ((), lambda record: record.write_text(record.read_text().replace('"1": "', '"1": "0')), "a version of ds101"),
+        (
+            (),
+            lambda record: record.write_text(
+                record.read_text(encoding="utf-8").replace('"1": "', '"1": "0'), encoding="utf-8"
+            ),
+            "a version of ds101",
+        ),
     ],
 )
 def test_a_different_exam_is_replaced_only_with_force(arguments, damage, message):
@@ -164,8 +170,10 @@ def test_types_are_selected_by_name_and_by_chapter():
     ],
 )
 def test_bad_input_is_explained(arguments, message):
-    Path("twice.csv").write_text("First name,Last name,Email address\nA,B,a@example.edu\nC,D,a@example.edu\n")
-    Path("namesakes.csv").write_text("Name\nAda King\nAda King\n")
+    Path("twice.csv").write_text(
+        "First name,Last name,Email address\nA,B,a@example.edu\nC,D,a@example.edu\n", encoding="utf-8"
+    )
+    Path("namesakes.csv").write_text("Name\nAda King\nAda King\n", encoding="utf-8")
     with pytest.raises(ExamError, match=message):
         run(*arguments)
     assert not FOLDER.exists()
@@ -223,7 +231,7 @@ def test_canvas_has_a_group_per_type_with_the_right_answers_and_images(exported)
 @pytest.mark.browser
 def test_names_stay_text_and_each_exam_starts_on_a_new_page(page):
     name, title = "O'Neil &amp; {{ 7 * 7 }}", "<img src=x><script>document.write('x')</script>"
-    Path("class.csv").write_text(f"id,last_name\na&lt;,{name}\nb,B\nc,C\n")
+    Path("class.csv").write_text(f"id,last_name\na&lt;,{name}\nb,B\nc,C\n", encoding="utf-8")
     run("class.csv", "--title", title, "--question", "quorums")
     for file, pages in (("exams.html", 3), ("answer-key.html", 4)):
         page.goto((FOLDER / file).resolve().as_uri())
@@ -262,7 +270,7 @@ def test_a_folder_of_the_second_edition_keeps_its_exams_and_key_and_accepts_a_la
 
 def test_a_folder_of_an_unknown_edition_is_refused():
     run("-n", 1, *QUICK)
-    (FOLDER / "seed.json").write_text(read("seed.json").replace('"edition": 3', '"edition": 99'))
+    (FOLDER / "seed.json").write_text(read("seed.json").replace('"edition": 3', '"edition": 99'), encoding="utf-8")
     with pytest.raises(ExamError, match="newer version"):
         run("-n", 1, *QUICK)
 

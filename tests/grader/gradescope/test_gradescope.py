@@ -165,7 +165,7 @@ def test_an_endless_submission_is_stopped_and_held(source: Source, container: Co
     path = container.autograder / "source" / "settings.json"
     settings = json.loads(original := path.read_bytes())
     settings["limits"]["notebook"] = 8
-    path.write_text(json.dumps(settings))
+    path.write_text(json.dumps(settings), encoding="utf-8")
     try:
         run = container.run({f"{LAB}.ipynb": notebook(source, lambda _: "while True: __import__('time').sleep(1)")})
     finally:
@@ -190,7 +190,7 @@ def test_a_missing_or_corrupt_notebook_is_reported_immediately(unpacked: Path, n
 
 
 def test_a_broken_autograder_still_writes_results(unpacked: Path) -> None:
-    (unpacked / "source" / "settings.json").write_text("{")
+    (unpacked / "source" / "settings.json").write_text("{", encoding="utf-8")
     main(unpacked)
     results = json.loads((unpacked / "results" / "results.json").read_bytes())
     assert results["extra_data"] == {"needs_manual_review": True}

@@ -19,7 +19,7 @@ SETTINGS = "c.CourseDirectory.release_directory = 'handouts'\nc.Execute.execute_
 @pytest.fixture(autouse=True)
 def course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write(tmp_path / "source/ps1/problem.ipynb", [cell("test", "assert True", grade=True, points=1)])
-    (tmp_path / "nbgrader_config.py").write_text(SETTINGS)
+    (tmp_path / "nbgrader_config.py").write_text(SETTINGS, encoding="utf-8")
     monkeypatch.chdir(tmp_path)
 
 
@@ -56,14 +56,14 @@ def test_only_the_deadlines_of_this_lab_get_a_warning(
     lab: str, is_warned: bool, capsys: pytest.CaptureFixture[str]
 ) -> None:
     write(Path("source/ps2/problem.ipynb"), [cell("test", "assert True", grade=True, points=1)])
-    Path("deadlines.csv").write_text(f"lab,due,percent_per_day\n{lab},2026-10-12 23:59,10\n")
+    Path("deadlines.csv").write_text(f"lab,due,percent_per_day\n{lab},2026-10-12 23:59,10\n", encoding="utf-8")
     gradescope("ps1")
     assert ("Gradescope does not apply the rules for ps1" in capsys.readouterr().err) == is_warned
 
 
 @pytest.mark.slow
 def test_the_archive_ignores_the_same_files_as_the_course() -> None:
-    Path("nbgrader_config.py").write_text("c.CourseDirectory.ignore = ['*.bak', 'draft*']\n")
+    Path("nbgrader_config.py").write_text("c.CourseDirectory.ignore = ['*.bak', 'draft*']\n", encoding="utf-8")
     gradescope("ps1")
     with zipfile.ZipFile("dist/ps1-gradescope.zip") as archive:
         archive.extractall("unpacked", [name for name in archive.namelist() if name.startswith("course/")])

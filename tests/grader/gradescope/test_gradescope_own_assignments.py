@@ -53,7 +53,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, bytes], b
     """Return the files of the assignment's archive, and a student's notebook."""
     root = tmp_path_factory.mktemp("course")
     shutil.copy(ROOT / "nbgrader_config.py", root)
-    (root / "my_course.py").write_text(CONFIGURATION)
+    (root / "my_course.py").write_text(CONFIGURATION, encoding="utf-8")
     tests = [
         cell(name, f"### BEGIN HIDDEN TESTS\n{code}\n### END HIDDEN TESTS", grade=True, points=1.5)
         for name, code in HIDDEN_TESTS.items()
@@ -61,7 +61,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, bytes], b
     folder = root / "solutions" / ASSIGNMENT
     write(folder / NOTEBOOK, [cell("square", "def square(x): return x**2", solution=True), *tests])
     (folder / "data").mkdir()
-    (folder / "data" / "square.txt").write_text("49")
+    (folder / "data" / "square.txt").write_text("49", encoding="utf-8")
     with open_source(open_course(root), ASSIGNMENT) as source:
         files, submitted = archive_files(source, 5, Visibility.VISIBLE), source.released
     submitted.cells[0].source = "def square(x): return x * abs(x)"

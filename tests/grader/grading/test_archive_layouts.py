@@ -66,7 +66,7 @@ def export(*submissions: tuple[int, int, list[tuple[str, str]]]) -> dict[str, in
 
 
 def timestamp(course: Course, student: str) -> str:
-    return (course.folder("submitted") / student / LAB / "timestamp.txt").read_text().strip()
+    return (course.folder("submitted") / student / LAB / "timestamp.txt").read_text(encoding="utf-8").strip()
 
 
 def test_the_last_blackboard_attempt_counts(course: Course) -> None:

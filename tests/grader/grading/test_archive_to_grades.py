@@ -33,7 +33,7 @@ def test_a_correct_submission_gets_full_points_and_a_buggy_one_loses_those_of_it
     reference = nbformat.read(ROOT / "solutions" / LAB / NOTEBOOK, as_version=4)
     correct = solved(released(), reference, {"encode", "decoder", "exchange", "serve"})
     mutant = mutant_named("lab01", "one message per call")
-    (tmp_path / "class.csv").write_text(CANVAS_GRADEBOOK)
+    (tmp_path / "class.csv").write_text(CANVAS_GRADEBOOK, encoding="utf-8")
     with ZipFile(tmp_path / "submissions.zip", "w") as archive:
         archive.writestr(f"voglida_5001_70_{NOTEBOOK}", nbformat.writes(correct))
         archive.writestr(f"kimben_5003_71_{NOTEBOOK}", nbformat.writes(mutated(correct, mutant)))

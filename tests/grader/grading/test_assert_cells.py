@@ -63,7 +63,7 @@ def source_path(course, name=NOTEBOOK):
 
 def make_assignment(root, tests):
     make_course(root)
-    (root / "my_course.py").write_text("c = get_config()" + SETTINGS)
+    (root / "my_course.py").write_text("c = get_config()" + SETTINGS, encoding="utf-8")
     course = open_course(root)
     cells = [
         cell("square", "def square(n):\n    ### BEGIN SOLUTION\n    return n * n\n    ### END SOLUTION", solution=True)
@@ -73,7 +73,7 @@ def make_assignment(root, tests):
     cells += [cell("style", "Write neatly.", new=v4.new_markdown_cell, task=True, locked=True, points=1)]
     write(source_path(course), cells)
     (source_path(course).parent / "data").mkdir()
-    (source_path(course).parent / "data/numbers.txt").write_text("1 2 3")
+    (source_path(course).parent / "data/numbers.txt").write_text("1 2 3", encoding="utf-8")
     return course
 
 
@@ -86,7 +86,7 @@ def submit(course, student, changes):
     folder = course.folder("submitted") / student / NAME
     write(folder / f"{NOTEBOOK}.ipynb", [each for each in cells if each.source is not None])
     (folder / "data").mkdir()
-    (folder / "data/numbers.txt").write_text("edited")
+    (folder / "data/numbers.txt").write_text("edited", encoding="utf-8")
 
 
 class SandboxWorkers:
@@ -133,7 +133,7 @@ def course(tmp_path_factory):
 def test_the_scores_equal_those_of_nbgrader(course, tmp_path):
     stock = make_course(tmp_path).root
     config = "c = get_config()\nc.CourseDirectory.course_id = 'ds101'\nc.OverwriteCells.add_missing_cells = True"
-    (stock / "nbgrader_config.py").write_text(config + SETTINGS)
+    (stock / "nbgrader_config.py").write_text(config + SETTINGS, encoding="utf-8")
     shutil.copytree(course.folder("source") / NAME, stock / "source" / NAME)
     shutil.copytree(course.folder("submitted"), stock / "submitted")
     register(course, stock)
@@ -148,13 +148,13 @@ def test_the_scores_equal_those_of_nbgrader(course, tmp_path):
 
 def test_the_feedback_explains_each_score_without_the_hidden_tests(course):
     assert feedback(course, NAME, Console(file=io.StringIO()))
-    page = (course.folder("feedback") / "ada" / NAME / f"{NOTEBOOK}.html").read_text()
+    page = (course.folder("feedback") / "ada" / NAME / f"{NOTEBOOK}.html").read_text(encoding="utf-8")
     for expected in ("the test raised AssertionError", "AssertionError: large", "returned 1 as its score", "ordinary"):
         assert expected in page
     assert "secret = 31337" not in page
     assert "secret**2" not in page
     assert "n == 27182" not in page
-    assert "hidden (nbgrader test)" in write_report(course, NAME, None).read_text()
+    assert "hidden (nbgrader test)" in write_report(course, NAME, None).read_text(encoding="utf-8")
     assert stale_warnings(course) == []
 
 

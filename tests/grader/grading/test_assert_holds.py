@@ -67,7 +67,7 @@ def prepared_for(root, cells, edit, files=()):
     with open_source(open_course(root), "quiz") as source:
         write(root / "submitted/ada/quiz/quiz.ipynb", from_dict(edit(source.released.cells)))
         for name, text in files:
-            (root / "submitted/ada/quiz" / name).write_text(text)
+            (root / "submitted/ada/quiz" / name).write_text(text, encoding="utf-8")
         return prepare(source, "ada")
 
 

@@ -43,7 +43,9 @@ def attempt(number: int, name: str, time: str = "Oct 12, 2026 1105 PM", file: st
 def test_the_last_attempt_counts_with_its_time_in_the_zone_of_the_deadline(
     course: Course, wrapper: str, separator: str
 ) -> None:
-    (course.root / "deadlines.csv").write_text("lab,due,timezone\nlab01,2026-10-12 23:59,Europe/Berlin\n")
+    (course.root / "deadlines.csv").write_text(
+        "lab,due,timezone\nlab01,2026-10-12 23:59,Europe/Berlin\n", encoding="utf-8"
+    )
     assert enroll(course, GRADEBOOK)[0] == "5 students, 5 new."
     file = f"{separator}lab01_2026_10_12 - final.ipynb"
     files: dict[str, int | bytes] = {
@@ -61,7 +63,7 @@ def test_the_last_attempt_counts_with_its_time_in_the_zone_of_the_deadline(
     assert not collect_files(course, {attempt(1, "Ida Vogl", "Oct 9, 2026 912 PM", file): 1}).complete
     assert placed(course) == {"ivogl": 3, "jmueller": 2, "suryani": 4, "bkim2": 0}
     timestamp = course.folder("submitted") / "ivogl" / LAB / "timestamp.txt"
-    assert timestamp.read_text() == "2026-10-11 22:05:00 UTC\n"
+    assert timestamp.read_text(encoding="utf-8") == "2026-10-11 22:05:00 UTC\n"
 
 
 def test_equal_names_are_never_guessed(course: Course) -> None:
@@ -85,7 +87,7 @@ def test_a_site_may_show_names_in_another_form(course: Course, names: tuple[str,
 def test_an_identical_attempt_keeps_the_earlier_time(course: Course) -> None:
     collect_files(course, {attempt(1, "Ida Vogl", f"Oct {day}, 2026 900 AM"): 1 for day in (9, 14)})
     timestamp = course.folder("submitted") / "Ida Vogl" / LAB / "timestamp.txt"
-    assert timestamp.read_text() == "2026-10-09 09:00:00 UTC\n"
+    assert timestamp.read_text(encoding="utf-8") == "2026-10-09 09:00:00 UTC\n"
 
 
 def test_the_last_attempt_of_any_member_counts_for_a_group(course: Course) -> None:
@@ -95,7 +97,9 @@ def test_the_last_attempt_of_any_member_counts_for_a_group(course: Course) -> No
         attempt(9, "Fall 2026 - Red - Suryani"): 3,
     }
     assert "import its members" in collect_files(course, files)[0]
-    (course.root / "groups.csv").write_text("group,student\nFall 2026 - Red,ivogl\nFall 2026 - Red,suryani\n")
+    (course.root / "groups.csv").write_text(
+        "group,student\nFall 2026 - Red,ivogl\nFall 2026 - Red,suryani\n", encoding="utf-8"
+    )
     assert import_groups(course, course.root / "groups.csv").complete
     assert placed(course) == {"ivogl": 3, "suryani": 3}
 

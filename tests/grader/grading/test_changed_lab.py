@@ -68,7 +68,7 @@ def manual(course: Course) -> dict[str, float]:
 
 def feedback_page(course: Course) -> str:
     assert feedback(course, "lab01", Console(quiet=True))
-    return (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text()
+    return (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
 
 
 def add_points(monkeypatch: pytest.MonkeyPatch, *extra: int) -> None:
@@ -107,10 +107,10 @@ def test_changing_a_written_answers_points_flags_it_without_a_rerun(course) -> N
 
 
 def test_changed_checks_are_flagged_everywhere_and_regraded_only_on_request(course, monkeypatch) -> None:
-    (course.root / "solutions" / LAB / "limits.csv").write_text("3")
+    (course.root / "solutions" / LAB / "limits.csv").write_text("3", encoding="utf-8")
     out = Console(file=io.StringIO(), record=True)
     feedback(course, "lab01", out)
-    for text in (run(course)[1], out.export_text(), write_report(course, "lab01", None).read_text()):
+    for text in (run(course)[1], out.export_text(), write_report(course, "lab01", None).read_text(encoding="utf-8")):
         assert "checks have changed. Run `ds101 grade lab01 --force`" in text
     assert calls(course) == 1
     run(course, force=True, yes=True)
@@ -120,7 +120,7 @@ def test_changed_checks_are_flagged_everywhere_and_regraded_only_on_request(cour
 def test_refactoring_a_built_in_lab_leaves_its_grades_current(course, monkeypatch, tmp_path) -> None:
     change(course, lambda notebook: notebook.cells.append(nbgrader_cell("extra", "pass", grade=True, points=1)))
     run(course)
-    (tmp_path / "__init__.py").write_text("EVERYTHING = 'moved'")
+    (tmp_path / "__init__.py").write_text("EVERYTHING = 'moved'", encoding="utf-8")
     monkeypatch.setattr("ds101.labs.lab01.__file__", str(tmp_path / "__init__.py"))
     change(course, lambda notebook: notebook.cells.append(nbformat.v4.new_code_cell("import ds101.moved")))
     assert stale_warnings(course) == []
@@ -130,11 +130,11 @@ def test_refactoring_a_built_in_lab_leaves_its_grades_current(course, monkeypatc
 
 def test_an_instructors_lab_follows_its_code(course, monkeypatch, tmp_path) -> None:
     monkeypatch.delitem(VERSIONS, "lab01")
-    (tmp_path / "__init__.py").write_text("TIMEOUT = 2")
+    (tmp_path / "__init__.py").write_text("TIMEOUT = 2", encoding="utf-8")
     monkeypatch.setattr("ds101.labs.lab01.__file__", str(tmp_path / "__init__.py"))
     run(course, force=True, yes=True)
     assert stale_warnings(course) == []
-    (tmp_path / "__init__.py").write_text("TIMEOUT = 3")
+    (tmp_path / "__init__.py").write_text("TIMEOUT = 3", encoding="utf-8")
     assert "checks have changed" in stale_warnings(course)[0]
 
 

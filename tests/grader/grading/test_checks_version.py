@@ -83,9 +83,9 @@ def test_the_versions_are_stored_and_shown(course) -> None:
     grades = recorded(course)["ada"].grades.values()
     assert {(grade.checks_version, grade.ds101_version) for grade in grades} == {(2, __version__)}
     assert feedback(course, "lab01", Console(quiet=True))
-    page = (course.root / "feedback/ada" / LAB / f"{LAB}.html").read_text()
+    page = (course.root / "feedback/ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     assert page.count(f"Graded with version 2 of the checks (ds101 {__version__}).") == len(grades)
-    assert "Graded with version 2 of the checks" in write_report(course, "lab01", None).read_text()
+    assert "Graded with version 2 of the checks" in write_report(course, "lab01", None).read_text(encoding="utf-8")
     assert "checks_version" not in export(course)
 
 

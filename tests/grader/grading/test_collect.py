@@ -147,7 +147,7 @@ def test_a_students_own_timestamp_is_ignored_and_reported(course: Course) -> Non
     earlier = course.folder("submitted") / "Tom" / LAB  # As earlier versions of ds101 extracted it.
     earlier.mkdir(parents=True)
     (earlier / NOTEBOOK).write_bytes(work(1))
-    (earlier / "timestamp.txt").write_text(EARLY)
+    (earlier / "timestamp.txt").write_text(EARLY, encoding="utf-8")
     outcome = collect_files(
         course,
         {moodle("Tom", 1): 1, "ida_5001_1_timestamp.txt": EARLY.encode(), f"ida_5001_2_{NOTEBOOK}": 1}
@@ -188,7 +188,7 @@ def test_the_timestamp_is_found_wherever_the_notebook_is(
 
 @pytest.mark.extended
 def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course) -> None:
-    (course.root / "deadlines.csv").write_text(DEADLINES)
+    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     enroll(course, CANVAS_GRADEBOOK)
     files = {f"voglida_LATE_5001_1_{NOTEBOOK}": 4}
     collect_files(course, files)
@@ -196,7 +196,7 @@ def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course
     outcome = Outcome()
     assert column(exported(course, "canvas", outcome), "ID", f"{LAB} (88123)")["5001"] == ""
     assert "ivogl. Canvas marked the submission late" in outcome[0]
-    (course.root / "submitted/ivogl" / LAB / "timestamp.txt").write_text(LATE)
+    (course.root / "submitted/ivogl" / LAB / "timestamp.txt").write_text(LATE, encoding="utf-8")
     collect_files(course, files)
     grade(course)
     assert column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"] == "2"
@@ -218,9 +218,9 @@ def test_commands_warn_while_a_late_penalty_cannot_be_computed(
     collect_files(course, {f"voglida_LATE_5001_1_{NOTEBOOK}": 4, f"reyestom_5002_2_{NOTEBOOK}": 4})
     grade(course)
     assert "late penalty" not in warnings()
-    Path("deadlines.csv").write_text(DEADLINES)
+    Path("deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     assert f"the late penalty is missing in {LAB} for voglida, because" in warnings()
-    Path("submitted/voglida", LAB, "timestamp.txt").write_text("2026-10-13 10:00 UTC")
+    Path("submitted/voglida", LAB, "timestamp.txt").write_text("2026-10-13 10:00 UTC", encoding="utf-8")
     grade(course)
     assert "late penalty" not in warnings()
 

@@ -47,7 +47,7 @@ def test_grade_accepts_new_and_former_flags(flags: str, expected: Options, monke
 def test_export_accepts_new_and_former_flags(output: str, lms: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("autograder.grading.lms.export.export", lambda course, lab, system, outcome, **_: system)
     assert "Wrote grades.csv" in ds101(f"export lab01 {output} grades.csv {lms} canvas")
-    assert Path("grades.csv").read_text() == "canvas"
+    assert Path("grades.csv").read_text(encoding="utf-8") == "canvas"
 
 
 @pytest.mark.usefixtures("course")

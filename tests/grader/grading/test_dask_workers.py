@@ -96,7 +96,7 @@ def test_a_bad_address_is_reported_with_the_expected_form(address, closed_port, 
 
 @pytest.mark.parametrize("certificate", [None, "missing.pem", "invalid.pem"])
 def test_a_missing_or_invalid_certificate_is_reported(certificate, closed_port, tmp_path, monkeypatch):
-    (tmp_path / "invalid.pem").write_text("not a certificate")
+    (tmp_path / "invalid.pem").write_text("not a certificate", encoding="utf-8")
     path = certificate and str(tmp_path / certificate)
     with dask.config.set({"distributed.comm.tls.ca-file": path, "distributed.comm.tls.client.cert": path}):
         message = connection_error(f"tls://127.0.0.1:{closed_port}", monkeypatch)
@@ -129,7 +129,7 @@ def test_a_worker_with_another_version_gets_only_one_job(cluster, tmp_path):
 
 
 def test_a_worker_whose_two_packages_do_not_match_is_named_before_any_job_starts(cluster, tmp_path):
-    (tmp_path / "autograder.py").write_text("raise SystemExit('The versions must match.')")
+    (tmp_path / "autograder.py").write_text("raise SystemExit('The versions must match.')", encoding="utf-8")
     with (
         extra_worker(cluster, tmp_path, ds101.__version__, cwd=tmp_path) as broken,
         pytest.raises(ClusterError) as caught,

@@ -151,7 +151,7 @@ def test_a_locked_gradebook_gives_a_one_line_error_and_the_next_run_resumes(
 ) -> None:
     run(course, students=("student0", "student1"))
     url = course.db_url.replace("timeout=60", "timeout=0.5")
-    (course.root / "my_course.py").write_text(f"c.CourseDirectory.db_url = {url!r}")
+    (course.root / "my_course.py").write_text(f"c.CourseDirectory.db_url = {url!r}", encoding="utf-8")
     short_timeout = open_course(course.root)
     with sqlite3.connect(course.root / "gradebook.db") as lock:
         lock.execute("BEGIN EXCLUSIVE")
@@ -188,7 +188,7 @@ def test_a_run_waits_for_a_gradebook_that_is_temporarily_locked(
 def test_a_read_only_gradebook_gives_a_one_line_error(course: Course, expected: dict[str, float | None]) -> None:
     run(course, students=("student0",))
     url = f"sqlite:///file:{course.root / 'gradebook.db'}?mode=ro&uri=true"
-    (course.root / "my_course.py").write_text(f"c.CourseDirectory.db_url = {url!r}")
+    (course.root / "my_course.py").write_text(f"c.CourseDirectory.db_url = {url!r}", encoding="utf-8")
     with pytest.raises(GradebookError, match=r"is not writable\. Check the permissions") as caught:
         run(open_course(course.root))
     assert len(str(caught.value).splitlines()) == 1
@@ -201,7 +201,7 @@ def test_a_read_only_gradebook_gives_a_one_line_error(course: Course, expected: 
 def test_an_unwritable_folder_gives_a_clear_error(course: Course, expected: dict[str, float | None]) -> None:
     run(course, students=("student0",))
     for number in range(1, STUDENTS):
-        (course.root / "autograded" / f"student{number}").write_text("in the way")
+        (course.root / "autograded" / f"student{number}").write_text("in the way", encoding="utf-8")
     with pytest.raises(FolderError, match="Cannot write"):
         run(course)
     for number in range(1, STUDENTS):
@@ -279,7 +279,7 @@ def test_a_full_disk_while_updating_the_gradebook_gives_a_one_line_error(
 
 
 def test_a_second_concurrent_run_is_refused(course: Course) -> None:
-    with (course.root / LOCK).open("w") as other:
+    with (course.root / LOCK).open("w", encoding="utf-8") as other:
         fcntl.flock(other, fcntl.LOCK_EX)
         with pytest.raises(CourseError, match="Another run of ds101 grade, collect or students is active"):
             run(course)

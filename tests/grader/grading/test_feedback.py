@@ -27,14 +27,14 @@ lab01,bob,2026-10-14 12:00,UTC,,,
 def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     """Return a graded class in which four students submitted on October 13."""
     course = make_course(tmp_path_factory.mktemp("back") / "course")
-    (course.root / "deadlines.csv").write_text(DEADLINES)
+    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     notebook = released()
     next(
         cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == "reflection-limit"
     ).source = "so"
     for student in ("ada", "bob", "=cmd|'C calc'!A0", "ada [she]"):
         folder = submit(course, student, notebook=notebook if student == "ada" else None)
-        (folder / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC")
+        (folder / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC", encoding="utf-8")
         (folder / f"{LAB}.html").mkdir()  # This folder has the name of the feedback page.
         (folder / f"{LAB}.html" / "x").touch()
     submit(course, "broken", notebook=b"{")
@@ -79,7 +79,7 @@ def test_removing_a_rule_removes_its_penalties(course: Course) -> None:
     assert before["ada"] != "0"
     (course.root / "deadlines.csv").unlink()
     assert {row["lab01_penalty"] for row in rows(course).values()} == {"0", ""}
-    (course.root / "deadlines.csv").write_text(DEADLINES)
+    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     assert {student: row["lab01_penalty"] for student, row in rows(course).items()} == before
 
 
@@ -101,11 +101,11 @@ def test_an_unknown_student_in_the_deadlines_is_reported(
     rows = "lab01,bobb,2026-10-19,,,,\nlab01,absent,2026-10-19,,,,\n"  # An extension may precede the submission.
     warning = "deadlines.csv has a row for bobb, but there is no such student in submitted/ or the gradebook."
     monkeypatch.chdir(course.root)
-    (course.root / "deadlines.csv").write_text(DEADLINES + rows)
+    (course.root / "deadlines.csv").write_text(DEADLINES + rows, encoding="utf-8")
     commands.export("lab01")
     assert capsys.readouterr().err == f"{warning}\n"
     assert (False, warning) in examine(course)
-    (course.root / "deadlines.csv").write_text(DEADLINES)
+    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     commands.export("lab01")
     assert capsys.readouterr().err == ""
 
@@ -124,7 +124,10 @@ def test_an_unwritable_output_file_is_reported(course: Course, monkeypatch: pyte
 def test_feedback_shows_reports_and_refusal_reasons_but_not_hidden_tests(course: Course) -> None:
     out = Console(width=200, record=True, file=io.StringIO())
     assert feedback(course, "lab01", out)
-    pages = {path.parent.parent.name: path.read_text() for path in (course.root / "feedback").glob("*/*/*.html")}
+    pages = {
+        path.parent.parent.name: path.read_text(encoding="utf-8")
+        for path in (course.root / "feedback").glob("*/*/*.html")
+    }
     assert len(pages) == 5
     assert "<p>report on <b>check-decoder</b></p>" in pages["ada"]
     assert "not valid JSON" in pages["broken"]

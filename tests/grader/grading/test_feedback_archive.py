@@ -165,7 +165,7 @@ def test_only_current_and_final_pages_are_returned(course: Course) -> None:
     grade(course)
     leftover = course.folder("feedback") / "lost" / LAB / f"{LAB}.html"
     leftover.parent.mkdir(parents=True)
-    leftover.write_text("A page from an earlier run.")
+    leftover.write_text("A page from an earlier run.", encoding="utf-8")
     with Gradebook(course.db_url) as book:
         book.find_grade("reflection-limit", LAB, LAB, "done").manual_score = 1.5
         book.find_grade("reflection-limit", LAB, LAB, "held").needs_manual_grade = True
@@ -184,15 +184,17 @@ def test_a_canvas_group_gets_one_page_unless_its_members_have_different_results(
     enroll(course, CANVAS_GRADEBOOK)
     collect_files(course, {f"owls_5002_71_{NOTEBOOK}": 4, f"voglida_5001_70_{NOTEBOOK}": 1}, "5002=bkim,wli")
     for student in ("bkim", "wli"):
-        (course.folder("submitted") / student / LAB / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC")
+        (course.folder("submitted") / student / LAB / "timestamp.txt").write_text(
+            "2026-10-13 10:00:00 UTC", encoding="utf-8"
+        )
     grade(course)
     rule = "lab,student,due,percent_per_day\nlab01,,2026-10-12,25\n"
-    (course.root / "deadlines.csv").write_text(rule)
+    (course.root / "deadlines.csv").write_text(rule, encoding="utf-8")
     with Gradebook(course.db_url) as book:  # This grade is entered for only one member.
         book.find_grade("reflection-limit", LAB, LAB, "wli").manual_score = 2.0
         book.db.commit()
     assert delivered(course, "canvas", ["WLI"])[0] == {"5002/71": 4.5}
-    (course.root / "deadlines.csv").write_text(rule + "lab01,wli,2026-10-20,\n")
+    (course.root / "deadlines.csv").write_text(rule + "lab01,wli,2026-10-20,\n", encoding="utf-8")
     scores, messages = delivered(course, "canvas")
     assert scores == {"5001/70": 1}
     assert "bkim, wli. Canvas shows one page to the whole group" in messages

@@ -32,7 +32,7 @@ def course(tmp_path: Path) -> Course:
 
 def set_deadline(course: Course, due: str, zone: str = "", extension: str = "") -> None:
     rows = f"lab01,,{due},{zone},25\n" + (extension and f"lab01,ida,{extension},,\n")
-    (course.root / "deadlines.csv").write_text(f"lab,student,due,timezone,percent_per_day\n{rows}")
+    (course.root / "deadlines.csv").write_text(f"lab,student,due,timezone,percent_per_day\n{rows}", encoding="utf-8")
 
 
 def blackboard(date: str) -> dict[str, int | bytes]:
@@ -119,9 +119,9 @@ def test_the_deadlines_zone_decides_what_an_abbreviation_means(
     set_deadline(course, "2026-10-12 23:59", zone)
     outcome = collect_files(course, blackboard(date))
     timestamp = course.folder("submitted") / "ida" / LAB / "timestamp.txt"
-    assert timestamp.read_text() == f"{expected} UTC\n"
+    assert timestamp.read_text(encoding="utf-8") == f"{expected} UTC\n"
     assert outcome.complete == is_certain == ("several time zones" not in "".join(outcome))
-    timestamp.write_text("2026-10-12 10:00 UTC")
+    timestamp.write_text("2026-10-12 10:00 UTC", encoding="utf-8")
     assert collect_files(course, blackboard(date)).complete
 
 

@@ -45,7 +45,9 @@ def grade_file(course: Course, name: str, *rows: str) -> Path:
 @pytest.mark.grading
 def test_shares_are_anonymous_equal_and_unchanged_by_a_late_submission(tmp_path: Path) -> None:
     course = make_course(tmp_path)
-    (tmp_path / "list.csv").write_text("id,first_name,last_name\npupil1,Ada,Lovelace\npupil2\npupil3\npupil4\npupil0\n")
+    (tmp_path / "list.csv").write_text(
+        "id,first_name,last_name\npupil1,Ada,Lovelace\npupil2\npupil3\npupil4\npupil0\n", encoding="utf-8"
+    )
     import_students(course, tmp_path / "list.csv")
     answer(course, "pupil1", "Chunks. Signed, ADA LOVELACE (pupil1)")
     (answer(course, "pupil2", "") / "pupil2-answers.pdf").write_bytes(b"text")
@@ -62,13 +64,15 @@ def test_shares_are_anonymous_equal_and_unchanged_by_a_late_submission(tmp_path:
     assert first.pop("pupil0")
     assert [first, second] == before
 
-    page = write_answers(course, "lab01", None).read_text()
+    page = write_answers(course, "lab01", None).read_text(encoding="utf-8")
     source = read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", 4)
     model = next(cell.source for cell in source.cells if name_of(cell) == QUESTION)[:25]
     assert "a separate file" in page
     for private in ("pupil", "LOVELACE", course.secret.decode(), model):
         assert private not in page
-    page = write_answers(course, "lab01", None, PageOptions((QUESTION,), model_answers=True)).read_text()
+    page = write_answers(course, "lab01", None, PageOptions((QUESTION,), model_answers=True)).read_text(
+        encoding="utf-8"
+    )
     assert model in page
     assert "reflection-silence" not in page
     for options, message in ((PageOptions(share="3/2"), "must be K/N"), (PageOptions(("limit",)), QUESTION)):
@@ -79,12 +83,12 @@ def test_shares_are_anonymous_equal_and_unchanged_by_a_late_submission(tmp_path:
 @pytest.mark.grading
 def test_a_login_is_masked_but_an_id_that_may_be_a_word_is_not(tmp_path: Path) -> None:
     course = make_course(tmp_path)
-    (tmp_path / "list.csv").write_text("id,first_name,last_name\nivogl,Ida,Vogl\nalice,Alice,Roth\n")
+    (tmp_path / "list.csv").write_text("id,first_name,last_name\nivogl,Ida,Vogl\nalice,Alice,Roth\n", encoding="utf-8")
     import_students(course, tmp_path / "list.csv")
     answer(course, "ivogl", "Chunks. (ivogl)")
     answer(course, "alice", "Alice sends a frame.")
     run(course)
-    page = write_answers(course, "lab01", None).read_text()
+    page = write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert "Chunks. ([student])" in page
     assert "Alice sends a frame." in page
 
@@ -95,7 +99,7 @@ def test_an_answer_is_shown_even_if_the_instructor_typed_it_into_the_released_no
     course = graded_course(tmp_path, {"ada": "Chunks have no boundaries."})
     before = page_rows(course)
     shutil.copy(course.folder("submitted") / "ada" / LAB / f"{LAB}.ipynb", course.folder("release") / LAB)
-    assert "Chunks have no boundaries." in write_answers(course, "lab01", None).read_text()
+    assert "Chunks have no boundaries." in write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert page_rows(course) == before
 
 
@@ -157,10 +161,10 @@ def test_a_row_survives_a_regrade_but_not_a_changed_answer(tmp_path: Path) -> No
 @pytest.mark.grading
 def test_a_group_is_graded_once_and_its_existing_feedback_is_updated(tmp_path: Path) -> None:
     course = make_course(tmp_path)
-    (tmp_path / "list.csv").write_text("id\nada\nbob\n")
+    (tmp_path / "list.csv").write_text("id\nada\nbob\n", encoding="utf-8")
     import_students(course, tmp_path / "list.csv")
     answer(course, "ada", "Ours")
-    (tmp_path / "groups.csv").write_text("group,student\nRed,ada\nRed,bob\n")
+    (tmp_path / "groups.csv").write_text("group,student\nRed,ada\nRed,bob\n", encoding="utf-8")
     import_groups(course, tmp_path / "groups.csv", "")
     run(course)
     feedback(course, "lab01", Console(quiet=True))
@@ -171,10 +175,10 @@ def test_a_group_is_graded_once_and_its_existing_feedback_is_updated(tmp_path: P
     assert not import_files(course, *files)[0]
     run(course, force=True, yes=True)
     assert column(exported(course), "student", "lab01_needs_person") == {"ada": "yes", "bob": "yes"}
-    assert "Ben gave 0." in write_answers(course, "lab01", None).read_text()
+    assert "Ben gave 0." in write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert "Updating the feedback of ada and bob." in import_files(course, files[0], overwrite=True)[1]
     assert stored(course, "ada") == stored(course, "bob") == (1.5, "Use List<int>.", False)
-    assert "Use List&lt;int&gt;." in (tmp_path / "feedback/bob" / LAB / f"{LAB}.html").read_text()
+    assert "Use List&lt;int&gt;." in (tmp_path / "feedback/bob" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     assert float(column(exported(course), "student", "lab01_final")["bob"]) == before + 1.5
 
 
@@ -187,12 +191,12 @@ def test_an_import_writes_only_the_feedback_that_changes_and_shows_a_comment_as_
         book.db.commit()
     feedback(course, "lab01", Console(quiet=True))
     ada, bob = (tmp_path / "feedback" / student / LAB / f"{LAB}.html" for student in ("ada", "bob"))
-    assert "Use <strong>bold</strong> and List&lt;int&gt;." in bob.read_text()
+    assert "Use <strong>bold</strong> and List&lt;int&gt;." in bob.read_text(encoding="utf-8")
     written = bob.stat().st_mtime_ns
     comment = "Call __init__ 2*n*t times, for $5 or $$x$$.\n\n# 1. <b>a</b> &lt; `b` \\[c\\]"
     file = grade_file(course, "ann", f'{page_rows(course)["ada"]},1,"{comment}",Ann,{MONDAY}')
     assert "Updating the feedback of ada." in import_files(course, file)[1]
-    assert f">{escape(comment, quote=False)}</div>" in ada.read_text()
+    assert f">{escape(comment, quote=False)}</div>" in ada.read_text(encoding="utf-8")
     assert bob.stat().st_mtime_ns == written
     assert "Updating" not in import_files(course, file)[1]
 
@@ -260,7 +264,7 @@ def test_an_edited_row_is_read_or_its_problem_is_named(tmp_path: Path, row: str,
 
 @pytest.mark.parametrize(("cell", "points"), [("1E+00", 1), ("5,00E-01", 0.5), ("1.5e0", 1.5)])
 def test_points_may_be_in_scientific_notation(tmp_path: Path, cell: str, points: float) -> None:
-    (tmp_path / "file.csv").write_text(f'{HEADER}\na-1,v-1,"{cell}",,Ann,\n')
+    (tmp_path / "file.csv").write_text(f'{HEADER}\na-1,v-1,"{cell}",,Ann,\n', encoding="utf-8")
     assert [row.entry.points for row in read_grade_file(tmp_path / "file.csv")[0]] == [points]
 
 
@@ -271,7 +275,7 @@ def test_a_file_that_was_split_at_semicolons_is_read_or_the_cause_is_named(tmp_p
     saved.seek(0, io.SEEK_END)
     csv.writer(saved, quoting=quoting).writerow(["quiz", "a-0123456789ab", "v-1", "1.5", comment, "Ann", MONDAY])
     saved.seek(0)
-    with (tmp_path / "file.csv").open("w", newline="") as file:
+    with (tmp_path / "file.csv").open("w", newline="", encoding="utf-8") as file:
         csv.writer(file, delimiter=";").writerows(csv.reader(saved, delimiter=";"))
     try:
         result = read_grade_file(tmp_path / "file.csv")[0][0].entry.comment

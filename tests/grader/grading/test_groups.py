@@ -85,8 +85,8 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
     declare(course)
     assert run(course)[0]
     assert calls(course) == 1
-    assert "shared</td>" not in write_report(course, LAB, None).read_text()
-    assert write_answers(course, LAB, None).read_text().count("Ours") == 1
+    assert "shared</td>" not in write_report(course, LAB, None).read_text(encoding="utf-8")
+    assert write_answers(course, LAB, None).read_text(encoding="utf-8").count("Ours") == 1
 
     def finals() -> set[str]:
         grades = column(exported(course), "student", "lab01_final")
@@ -95,7 +95,7 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
     review(course, "wli", written, 1, "Well argued.")
     feedback(course, LAB, Console(file=io.StringIO()))
     for student in RED:
-        assert "Well argued." in (course.folder("feedback") / student / LAB / f"{LAB}.html").read_text()
+        assert "Well argued." in (course.folder("feedback") / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     (first,) = finals()
     review(course, "bkim", written, 2)
     assert list(map(float, finals())) == [float(first) + 1]
@@ -116,7 +116,7 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
 
     submit(course, "lwei", notebook=notebook)
     run(course)
-    assert "bkim+ivogl+wli and lwei" in write_report(course, LAB, None).read_text()
+    assert "bkim+ivogl+wli and lwei" in write_report(course, LAB, None).read_text(encoding="utf-8")
 
 
 def test_a_group_is_run_once_even_if_its_notebook_is_repaired(course: Course) -> None:
@@ -194,7 +194,7 @@ def test_groups_files_are_read_in_every_layout_and_checked(course: Course) -> No
             'group;member1;member2;member3\nRed;"Vogl, Ida";S2;\n',
             "name,login_id,group_name\nx,ivogl,Red\ny,bkim,red\nz,wli,\n",
         ):
-            path.write_text(table)
+            path.write_text(table, encoding="utf-8")
             assert read_groups(path, directory) == {"Red": ["ivogl", "bkim"]}
     with pytest.raises(CourseError, match=r"(?s)line 6: ivogl is in both.*line 7: there is no.*may be bkim or bkim2"):
         declare(course, GROUPS + "Blue,ivogl\nBlue,nobody\nBlue,Ben Kim\n")

@@ -53,7 +53,7 @@ def submit_files(course: Course, source: Source, files: dict[str, NotebookNode])
     for name, notebook in files.items():
         path = course.root / "submitted" / student / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(nbformat.writes(notebook))
+        path.write_text(nbformat.writes(notebook), encoding="utf-8")
     assert submission_files.submissions(course.root / "submitted", LAB).count(student) == 1
     submission = prepare(source, student)
     assert isinstance(submission, Prepared), submission.reason
@@ -158,7 +158,7 @@ def test_a_notebook_in_a_zip_file_is_found(course: Course, source: Source) -> No
     with ZipFile(folder / "work.zip", "w") as file:
         file.writestr(f"my folder/{LAB}.ipynb", nbformat.writes(solved()))
         file.writestr("notes.txt", "")
-    (folder / "broken.zip").write_text("PK")
+    (folder / "broken.zip").write_text("PK", encoding="utf-8")
     submission = prepare(source, "zipped")
     assert isinstance(submission, Prepared)
     assert is_complete(submission)
@@ -217,7 +217,7 @@ def points(result: Result) -> dict[str, float | None]:
 @pytest.mark.parametrize("name", ["import-on-top", "metadata-lost", "answer-in-cell-below"])
 def test_realistic_notebooks_keep_all_their_work(course: Course, source: Source, name: str) -> None:
     path = ROOT.parent / "shared" / "inputs" / f"{name}.ipynb"
-    notebook_from_file = nbformat.from_dict(json.loads(path.read_text()))
+    notebook_from_file = nbformat.from_dict(json.loads(path.read_text(encoding="utf-8")))
     submission = submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook_from_file})
     cells = {
         name_of(cell): cell.source for cell in nbformat.reads(submission.job.notebook.decode(), as_version=4).cells

@@ -77,7 +77,9 @@ def test_a_canvas_class_gets_an_importable_file_with_the_right_grades(course: Co
 @pytest.mark.extended
 @pytest.mark.parametrize("steps", ["gradebook worksheet collect grade", "collect grade gradebook worksheet"])
 def test_a_moodle_class_gets_importable_files_with_the_right_grades(course: Course, steps: str) -> None:
-    (course.root / "deadlines.csv").write_text("lab,due,tz,percent_per_day\nlab01,2026-10-12 23:59,Asia/Tokyo,10\n")
+    (course.root / "deadlines.csv").write_text(
+        "lab,due,tz,percent_per_day\nlab01,2026-10-12 23:59,Asia/Tokyo,10\n", encoding="utf-8"
+    )
     actions = {
         "gradebook": lambda: enroll(course, MOODLE_GRADEBOOK),
         "worksheet": lambda: enroll(course, WORKSHEET),
@@ -233,8 +235,8 @@ def test_a_folder_that_moves_keeps_its_timestamp(course: Course) -> None:
     folder = course.folder("submitted") / "ida@example.edu"
     folder.mkdir(parents=True)
     (folder / "Lab01 (1).ipynb").write_bytes(work(4))
-    (folder / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC")
-    (course.root / "deadlines.csv").write_text("lab,due,percent_per_day\nlab01,2026-10-12,25\n")
+    (folder / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC", encoding="utf-8")
+    (course.root / "deadlines.csv").write_text("lab,due,percent_per_day\nlab01,2026-10-12,25\n", encoding="utf-8")
     enroll(course, HEADER + "ida,Vogl,Ida,ida@example.edu,\n")
     grade(course)
     assert column(exported(course), "student", "lab01_final") == {"ida": "3"}

@@ -56,7 +56,7 @@ def test_a_german_class_list_is_read(course: Course) -> None:
         "1 student, 1 new.",
         "students.csv is not UTF-8, so it was read as Windows-1252. Check names that have accents.",
     ]
-    path.write_text("id,email\nbob,new@example.org\nada,\n")
+    path.write_text("id,email\nbob,new@example.org\nada,\n", encoding="utf-8")
     assert import_students(course, path) == ["2 students, 1 new."]
     with Gradebook(course.db_url) as book:
         bob = book.find_student("bob")
@@ -92,7 +92,7 @@ def test_a_moodle_archive_is_collected(course: Course) -> None:
 
 
 def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: Course) -> None:
-    (course.root / "students.csv").write_text("id,last_name,first_name\nada7,Lee,Ada\n")
+    (course.root / "students.csv").write_text("id,last_name,first_name\nada7,Lee,Ada\n", encoding="utf-8")
     import_students(course, course.root / "students.csv")
     names = [f"leeada_LATE_4711_99_{LAB}.ipynb", f"kimben_4712_98_{LAB}-1.ipynb", f"kimben_4713_97_{LAB}.ipynb"]
     lines = list(collect(course, LAB, archive(course.root / "canvas.zip", names)))
@@ -139,10 +139,10 @@ def test_feedback_is_released_only_to_students_who_used_the_exchange(course: Cou
     for student in ("ada", "bob"):
         folder = course.root / "feedback" / student / LAB
         folder.mkdir(parents=True)
-        (folder / f"{LAB}.html").write_text(f"well done, {student}")
+        (folder / f"{LAB}.html").write_text(f"well done, {student}", encoding="utf-8")
     from_exchange = course.root / "feedback" / "ada" / LAB
-    (from_exchange / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC")
-    (from_exchange / "submission_secret.txt").write_text("secret")
+    (from_exchange / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC", encoding="utf-8")
+    (from_exchange / "submission_secret.txt").write_text("secret", encoding="utf-8")
     process = subprocess.run(
         [sys.executable, "-m", "nbgrader", "release_feedback", LAB],
         cwd=course.root,
@@ -153,4 +153,4 @@ def test_feedback_is_released_only_to_students_who_used_the_exchange(course: Cou
     assert process.returncode == 0, process.stderr
     assert "bob did not submit through the exchange" in process.stderr
     (page,) = (exchange / "ds101" / "feedback").glob("*.html")
-    assert page.read_text() == "well done, ada"
+    assert page.read_text(encoding="utf-8") == "well done, ada"

@@ -28,9 +28,11 @@ def course(tmp_path: Path) -> Course:
     """Return a course with a late submission, whose 3 automatic points were replaced by 0. It earns 2 elsewhere."""
     course = make_course(tmp_path / "course")
     enroll(course, CANVAS_GRADEBOOK)
-    (course.root / "deadlines.csv").write_text("lab,due,timezone,percent_per_day\nlab01,2026-10-12,UTC,10\n")
+    (course.root / "deadlines.csv").write_text(
+        "lab,due,timezone,percent_per_day\nlab01,2026-10-12,UTC,10\n", encoding="utf-8"
+    )
     folder = submit(course, STUDENT, notebook=work(3))
-    (folder / "timestamp.txt").write_text("2026-10-13 12:00:00 UTC")
+    (folder / "timestamp.txt").write_text("2026-10-13 12:00:00 UTC", encoding="utf-8")
     grade(course)
     assert scores(course)[STUDENT, OVERRULED] == (3, None, False)
     with Gradebook(course.db_url) as book:
@@ -70,7 +72,7 @@ def test_a_manual_zero_is_kept_and_flagged_for_review_when_the_automatic_score_c
 
 
 def test_a_manual_zero_replaces_the_automatic_score_of_every_group_member(course: Course) -> None:
-    (course.root / "groups.csv").write_text(f"group,student\nRed,{STUDENT}\nRed,bkim\n")
+    (course.root / "groups.csv").write_text(f"group,student\nRed,{STUDENT}\nRed,bkim\n", encoding="utf-8")
     import_groups(course, course.root / "groups.csv", LAB)
     grade(course)
     assert scores(course)["bkim", OVERRULED] == (3, 0, False)

@@ -84,7 +84,7 @@ class Course:
 
     def grades(self) -> dict[str, dict[str, str]]:
         self.run("export", "--to", "grades.csv")
-        with (self.folder / "grades.csv").open() as rows:
+        with (self.folder / "grades.csv").open(encoding="utf-8") as rows:
             return {row["student_id"]: row for row in csv.DictReader(rows)}
 
 
@@ -114,7 +114,8 @@ def _submit_through_the_exchange(course: Course, notebook: NotebookNode) -> None
     (home / "nbgrader_config.py").write_text(
         "c = get_config()\n"
         "c.CourseDirectory.course_id = 'ds101'\n"
-        f"c.Exchange.root = {str(course.folder / 'exchange')!r}\n"
+        f"c.Exchange.root = {str(course.folder / 'exchange')!r}\n",
+        encoding="utf-8",
     )
     course.run("fetch_assignment", LAB, where=home)
     nbformat.write(notebook, home / NOTEBOOK)

@@ -130,6 +130,6 @@ def test_a_registrars_column_titles_are_understood(tmp_path: Path) -> None:
         ("Student number;Surname;First name\n17;Vogl;Ida", "17"),
         ("Student number,Username,Student name\n17,ivogl,Ida Vogl", "ivogl"),
     ]:
-        (path := tmp_path / "class.csv").write_text(table)
+        (path := tmp_path / "class.csv").write_text(table, encoding="utf-8")
         (person,) = read_class_list(path).people
         assert (person.id, person.first_name, person.last_name) == (expected, "Ida", "Vogl")

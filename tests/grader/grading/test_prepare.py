@@ -258,14 +258,14 @@ def _corrupt(rng: random.Random, raw: object) -> None:
 
 
 def test_the_students_files_are_kept_and_the_labs_files_are_restored(course: Course, student: str) -> None:
-    (course.root / "solutions" / LAB / "given.txt").write_text("as it was")
+    (course.root / "solutions" / LAB / "given.txt").write_text("as it was", encoding="utf-8")
     try:
         with open_source(course, LAB) as source:
             folder = submit(course, student)
-            (folder / "given.txt").write_text("as it should not be")
+            (folder / "given.txt").write_text("as it should not be", encoding="utf-8")
             (folder / "data").mkdir()
-            (folder / "data" / "ünï code.csv").write_text("1,2")
-            (folder / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC")
+            (folder / "data" / "ünï code.csv").write_text("1,2", encoding="utf-8")
+            (folder / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC", encoding="utf-8")
             _, result = prepared(source, student)
     finally:
         (course.root / "solutions" / LAB / "given.txt").unlink()
@@ -278,7 +278,7 @@ def test_the_students_files_are_kept_and_the_labs_files_are_restored(course: Cou
 
 def test_links_devices_and_pipes_are_skipped(course: Course, source: Source, student: str, tmp_path: Path) -> None:
     secret = tmp_path / "secret.txt"
-    secret.write_text("the solution")
+    secret.write_text("the solution", encoding="utf-8")
     folder = submit(course, student)
     (folder / "link.txt").symlink_to(secret)
     (folder / "folder").symlink_to(tmp_path)
@@ -329,7 +329,7 @@ def test_an_inaccessible_folder_is_reported_and_never_skipped(closed: Path, mode
     for student in ("ada", "bob", "cyd"):
         (closed / student / LAB / "data").mkdir(parents=True)
         (closed / student / LAB / "data" / "1.csv").touch()
-        (closed / student / LAB / f"{LAB}.ipynb").write_text("{}")
+        (closed / student / LAB / f"{LAB}.ipynb").write_text("{}", encoding="utf-8")
     for folder in ("ada", f"bob/{LAB}", f"cyd/{LAB}/data"):
         (closed / folder).chmod(mode)
     assert submission_files.submissions(closed, LAB) == ["ada", "bob", "cyd"]
@@ -389,9 +389,9 @@ def test_a_student_folder_with_an_unprintable_name_is_listed_separately(course: 
 def test_the_digest_depends_on_the_content_and_not_on_the_timestamp(course: Course, student: str) -> None:
     folder = submit(course, student)
     first = submission_files.read_submission(course.root / "submitted", student, LAB, []).digest
-    (folder / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC")
+    (folder / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC", encoding="utf-8")
     assert submission_files.read_submission(course.root / "submitted", student, LAB, []).digest == first
-    (folder / "do.txt").write_text("something else")
+    (folder / "do.txt").write_text("something else", encoding="utf-8")
     assert submission_files.read_submission(course.root / "submitted", student, LAB, []).digest != first
 
 

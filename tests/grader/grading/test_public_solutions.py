@@ -58,7 +58,7 @@ def test_the_report_lists_copies_and_the_feedback_names_the_tasks(tmp_path: Path
     run(course)
     # The instructor has tried the lab, in the notebook that students receive.
     shutil.copy(course.folder("submitted") / "ada" / LAB / f"{LAB}.ipynb", course.folder("release") / LAB)
-    report = write_report(course, "lab01", None).read_text()
+    report = write_report(course, "lab01", None).read_text(encoding="utf-8")
     assert re.findall(r'"name">(\w+)</td>\s*<td>100% of ([^<]+)', report) == [
         ("ada", "the reference solution"),
         ("bob", "mutants/lab01/alternative_2.py"),
@@ -66,7 +66,7 @@ def test_the_report_lists_copies_and_the_feedback_names_the_tasks(tmp_path: Path
     assert '"name">cyd' not in report
 
     assert feedback(course, "lab01", Console(quiet=True))
-    page = (course.folder("feedback") / "cyd" / LAB / f"{LAB}.html").read_text()
+    page = (course.folder("feedback") / "cyd" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     assert '<a href="#check-encode">Task 1 · Encode a message</a> (Score:' in page
     assert '<a href="#comment-encode">Comment on Task 1 · Encode a message</a>' in page
     assert '<a href="#reflection-limit">Reflection: limit</a>' in page

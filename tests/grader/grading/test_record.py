@@ -146,7 +146,7 @@ def test_html_in_a_students_text_is_sanitized(recorder: Recorder, course: Course
     assert "<img" not in text
     assert "<b onclick" not in text
     assert "<details>fine</details> a < b" in text
-    content = (course.root / "autograded" / "ada" / LAB / f"{LAB}.ipynb").read_text()
+    content = (course.root / "autograded" / "ada" / LAB / f"{LAB}.ipynb").read_text(encoding="utf-8")
     assert "<script" not in content
 
 
@@ -210,20 +210,20 @@ def test_a_refused_submission_is_held_for_review_with_the_reason(recorder: Recor
 def test_the_autograded_folder_has_only_the_current_submissions_files(recorder: Recorder, course: Course) -> None:
     folder = submit(course, "ada")
     (folder / "data").mkdir()
-    (folder / "data" / "old.csv").write_text("1")
-    (folder / "timestamp.txt").write_text("2026-10-12 12:00 +0200")
+    (folder / "data" / "old.csv").write_text("1", encoding="utf-8")
+    (folder / "timestamp.txt").write_text("2026-10-12 12:00 +0200", encoding="utf-8")
     recorder.save(*judged(recorder, "ada"))
     (folder / "data" / "old.csv").unlink()
     (folder / "data").rmdir()
-    (folder / "data").write_text("now a file")
+    (folder / "data").write_text("now a file", encoding="utf-8")
     recorder.save(*judged(recorder, "ada"))
     graded = course.root / "autograded" / "ada" / LAB
     assert {path.name for path in graded.rglob("*")} == {f"{LAB}.ipynb", "data", "do.txt", "timestamp.txt"}
-    assert (graded / "data").read_text() == "now a file"
+    assert (graded / "data").read_text(encoding="utf-8") == "now a file"
     assert (graded / f"{LAB}.ipynb").stat().st_mode & 0o777 == 0o444
     with nbgrader.api.Gradebook(course.db_url) as book:
         assert str(book.find_submission(LAB, "ada").timestamp) == "2026-10-12 10:00:00"
-    assert (graded / "timestamp.txt").read_text() == "2026-10-12 10:00:00 UTC\n"
+    assert (graded / "timestamp.txt").read_text(encoding="utf-8") == "2026-10-12 10:00:00 UTC\n"
 
 
 def test_submitted_markup_files_are_renamed_to_text_but_the_labs_images_are_not(
@@ -231,12 +231,14 @@ def test_submitted_markup_files_are_renamed_to_text_but_the_labs_images_are_not(
 ) -> None:
     folder = submit(course, "ada")
     for name in ("page.html", "PAGE.XHTML", "drawing.svg", "data.xml", "notes.txt", "bad-run.svg"):
-        (folder / name).write_text("<script>alert(1)</script>")
-    (course.root / "solutions" / LAB / "bad-run.svg").write_text("<svg/>")
+        (folder / name).write_text("<script>alert(1)</script>", encoding="utf-8")
+    (course.root / "solutions" / LAB / "bad-run.svg").write_text("<svg/>", encoding="utf-8")
     with open_source(course, LAB) as source:
         other_recorder = replace(recorder, source=source)
         other_recorder.save(*judged(other_recorder, "ada"))
-    graded = {path.name: path.read_text() for path in (course.root / "autograded" / "ada" / LAB).iterdir()}
+    graded = {
+        path.name: path.read_text(encoding="utf-8") for path in (course.root / "autograded" / "ada" / LAB).iterdir()
+    }
     assert {"page.html.txt", "PAGE.XHTML.txt", "drawing.svg.txt", "data.xml.txt", "notes.txt"} < set(graded)
     assert {name for name in graded if name.endswith((".html", ".XHTML", ".svg", ".xml"))} == {"bad-run.svg"}
     assert graded["bad-run.svg"] == "<svg/>"
@@ -247,13 +249,17 @@ def test_submitted_file_names_cannot_conflict_with_the_graders(recorder: Recorde
     submitted = {".ds101-part/x", "a.html.txt/x", "b.html.txt", "ours.csv/x", "data"}
     for name in (*submitted, "a.html", "b.html"):
         (folder / name).parent.mkdir(exist_ok=True)
-        (folder / name).write_text(name)
+        (folder / name).write_text(name, encoding="utf-8")
     lab_files = {"ours.csv": b"1", "data/ours.csv": b"2"}
     other_recorder = replace(recorder, source=replace(recorder.source, files=lab_files))
     for _ in range(2):
         other_recorder.save(*judged(other_recorder, "ada"))
         graded = course.root / "autograded" / "ada" / LAB
-        actual = {path.relative_to(graded).as_posix(): path.read_text() for path in graded.rglob("*") if path.is_file()}
+        actual = {
+            path.relative_to(graded).as_posix(): path.read_text(encoding="utf-8")
+            for path in graded.rglob("*")
+            if path.is_file()
+        }
         assert actual.keys() == {
             ".ds101-part/x", "a.html.txt/x", "a.html.txt.txt", "b.html.txt", "b.html.txt.txt",
             *lab_files, "do.txt", f"{LAB}.ipynb",
@@ -264,7 +270,7 @@ def test_submitted_file_names_cannot_conflict_with_the_graders(recorder: Recorde
 
 def test_an_invalid_timestamp_is_reported(recorder: Recorder, course: Course) -> None:
     folder = submit(course, "ada")
-    (folder / "timestamp.txt").write_text("soon")
+    (folder / "timestamp.txt").write_text("soon", encoding="utf-8")
     prepared, result = judged(recorder, "ada")
     recorder.save(prepared, result)
     (note,) = recorded(course)["ada"].notes

@@ -140,9 +140,9 @@ def test_a_stray_file_is_not_released(tmp_path: Path) -> None:
     clone = tmp_path / "clone"
     for name in ("solutions", "labs"):
         shutil.copytree(ROOT / name, clone / name)
-    (clone / "labs/lab01-framing/solution.txt").write_text("here it is")
+    (clone / "labs/lab01-framing/solution.txt").write_text("here it is", encoding="utf-8")
     (clone / "labs/mine").mkdir()
-    (clone / "labs/mine/mine.ipynb").write_text("{}")
+    (clone / "labs/mine/mine.ipynb").write_text("{}", encoding="utf-8")
     assert not {name for name in bundle(clone) if "solution.txt" in name or "mine" in name}
 
 
@@ -169,10 +169,10 @@ def test_the_folder_and_the_zip_file_have_the_same_content(released: Path) -> No
 
 @pytest.mark.extended
 def test_a_folder_with_other_files_is_not_overwritten(tmp_path: Path) -> None:
-    (tmp_path / "thesis.txt").write_text("mine")
+    (tmp_path / "thesis.txt").write_text("mine", encoding="utf-8")
     with pytest.raises(CourseError, match=r"already contains other files\. Choose an empty folder"):
         release(ROOT, tmp_path)
-    assert (tmp_path / "thesis.txt").read_text() == "mine"
+    assert (tmp_path / "thesis.txt").read_text(encoding="utf-8") == "mine"
 
 
 @pytest.mark.extended

@@ -41,7 +41,7 @@ def write_source(root, test=None, extra=(), files=None):
     write(root / "solutions/quiz/quiz.ipynb", [*cells, *extra])
     for name, text in (files or {}).items():
         (root / "solutions/quiz" / name).parent.mkdir(exist_ok=True)
-        (root / "solutions/quiz" / name).write_text(text)
+        (root / "solutions/quiz" / name).write_text(text, encoding="utf-8")
 
 
 def generate(root, database=False):
@@ -176,7 +176,7 @@ def test_a_file_that_only_grading_needs_stops_the_release(root, code, name, text
 
 
 def test_the_bundle_has_the_visible_files_but_no_image_from_a_model_answer(root):
-    (root / "my_course.py").write_text("c.IncludeHeaderFooter.header = 'header.ipynb'")
+    (root / "my_course.py").write_text("c.IncludeHeaderFooter.header = 'header.ipynb'", encoding="utf-8")
     write(root / "header.ipynb", [v4.new_markdown_cell("Your name:")])
     model = cell("why", "![](attachment:a.png)", new=v4.new_markdown_cell, solution=True, grade=True, points=1)
     model.attachments = {"a.png": {"image/png": "MODELAAA"}}
@@ -186,7 +186,7 @@ def test_the_bundle_has_the_visible_files_but_no_image_from_a_model_answer(root)
     released = files_in(release(root)[0] / "labs/quiz")
     assert released.keys() == files_in(root / "labs/quiz").keys() == {"quiz.ipynb", "source/sizes.db"}
     assert b"MODELAAA" not in released["quiz.ipynb"]
-    (root / "solutions/quiz/more.txt").write_text("new")
+    (root / "solutions/quiz/more.txt").write_text("new", encoding="utf-8")
     with pytest.raises(CourseError, match=r"labs/quiz/more\.txt is missing"):
         release(root)
 
@@ -241,7 +241,7 @@ def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root, r
 
     write(root / "submitted/ada/quiz/quiz.ipynb", [*answer, released[-1], v4.new_code_cell("print('<b>', 2)")])
     assert run() == (4, 6)
-    page = write_answers(open_course(root), "quiz", None).read_text()
+    page = write_answers(open_course(root), "quiz", None).read_text(encoding="utf-8")
     for expected in ("table (2 points)", "Print a table.", "One point per column.", "<pre>print(&#x27;&lt;b&gt;"):
         assert expected in page
     assert "BEGIN MARK SCHEME" not in page

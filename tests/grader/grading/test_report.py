@@ -112,24 +112,24 @@ def test_pages_show_complete_answers_and_tolerate_damaged_submissions(tmp_path: 
     assert feedback(course, "lab01", Console(quiet=True))
     damaged = course.root / "autograded" / "cyd" / LAB / f"{LAB}.ipynb"
     damaged.unlink()
-    damaged.write_text("{")
+    damaged.write_text("{", encoding="utf-8")
     warnings: list[str] = []
-    answers = write_answers(course, "lab01", None, warn=warnings.append).read_text()
-    for page in (answers, (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text()):
+    answers = write_answers(course, "lab01", None, warn=warnings.append).read_text(encoding="utf-8")
+    for page in (answers, (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")):
         images = re.findall(r'<img[^>]* src="data:image/\w+;base64,(\w+)"', page)
         assert images == ["FIRSTAAA", "ZmlsZSEh", "SECONDAA", "THIRDAAA", "INLINEAA"]
         assert page.count("Second") == 1
     assert "nested" in answers
     assert "The graded notebooks of cyd are missing or damaged" in warnings[0]
     assert "missing or damaged, and not shown: 1." in answers
-    assert "No similar solutions were found." in write_report(course, "lab01", None).read_text()
+    assert "No similar solutions were found." in write_report(course, "lab01", None).read_text(encoding="utf-8")
 
 
 def test_the_class_report_lists_missing_submissions_and_similar_solutions(tmp_path: Path) -> None:
     course = make_course(tmp_path / "course")
     with pytest.raises(CourseError, match="no grades yet"):
         write_report(course, "lab01", None)
-    (course.root / "list.csv").write_text("id\nada\nbob\neve\n&cyd\n")
+    (course.root / "list.csv").write_text("id\nada\nbob\neve\n&cyd\n", encoding="utf-8")
     import_students(course, course.root / "list.csv")
     for student in ("ada", "bob"):
         notebook = released()
@@ -137,7 +137,7 @@ def test_the_class_report_lists_missing_submissions_and_similar_solutions(tmp_pa
         submit(course, student, notebook=notebook, do="other" if student == "bob" else "")
     run(course)
     path = write_report(course, "lab01", None)
-    page = path.read_text()
+    page = path.read_text(encoding="utf-8")
     assert path.name == "marks-lab01.html"
     assert "No submission from &amp;cyd, eve." in page
     assert "ada and bob" in page
@@ -157,7 +157,7 @@ def test_the_answers_page_shows_rubrics_comments_and_sanitized_answers(tmp_path:
     with Gradebook(course.db_url) as book:
         book.find_comment("reflection-limit", LAB, LAB, "ada").manual_comment = "And who sends 5 MiB?"
         book.db.commit()
-    page = write_answers(course, "lab01", None).read_text()
+    page = write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert "Proposes splitting large data into chunks that are each within the limit." in page
     assert "And who sends 5 MiB?" in page
     assert page.count("<script") == 1  # the page's own

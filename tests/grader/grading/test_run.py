@@ -188,7 +188,7 @@ def test_a_resubmission_is_regraded(course: Course) -> None:
 
 @pytest.mark.extended
 def test_a_corrected_timestamp_updates_the_penalty_without_a_regrade(course: Course) -> None:
-    (course.root / "deadlines.csv").write_text("lab,due,percent_per_day\nlab01,2026-10-12 12:00,10\n")
+    (course.root / "deadlines.csv").write_text("lab,due,percent_per_day\nlab01,2026-10-12 12:00,10\n", encoding="utf-8")
     submit(course, "ada")
     timestamp = submit(course, "bob") / "timestamp.txt"
     run(course)
@@ -201,13 +201,13 @@ def test_a_corrected_timestamp_updates_the_penalty_without_a_regrade(course: Cou
         )
 
     assert bobs_penalty() == 0
-    timestamp.write_text("2026-10-13 10:00:00 UTC")
+    timestamp.write_text("2026-10-13 10:00:00 UTC", encoding="utf-8")
     assert "2 already graded" in run(course)[1]
     assert bobs_penalty() > 0
-    timestamp.write_text("yesterday")
+    timestamp.write_text("yesterday", encoding="utf-8")
     assert "timestamp.txt can't be read" in run(course)[1]
     assert bobs_penalty() == 0
-    timestamp.write_text("2026-10-12 10:00:00 UTC")
+    timestamp.write_text("2026-10-12 10:00:00 UTC", encoding="utf-8")
     assert "timestamp.txt can't be read" not in run(course)[1]
     assert bobs_penalty() == 0
     assert calls(course, "bob") == 1
@@ -399,7 +399,7 @@ def test_a_missing_database_driver_is_reported_with_the_install_command(course: 
 @pytest.mark.extended
 def test_settings_are_read_from_my_course_py(course: Course) -> None:
     (course.root / "my_course.py").write_text(
-        "c = get_config()\nc.Ds101.workers = 7\nc.Ds101.isolation = 'container'\n"
+        "c = get_config()\nc.Ds101.workers = 7\nc.Ds101.isolation = 'container'\n", encoding="utf-8"
     )
     configured = open_course(course.root)
     assert (configured.setting("workers", None), configured.isolation) == (7, "container")
@@ -424,7 +424,7 @@ def test_settings_are_read_from_my_course_py(course: Course) -> None:
 def test_an_error_in_my_course_py_stops_grading_and_does_not_disable_the_sandbox(
     course: Course, text: str, pattern: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (course.root / "my_course.py").write_text(text)
+    (course.root / "my_course.py").write_text(text, encoding="utf-8")
     monkeypatch.chdir(course.root)
     with pytest.raises(CourseError, match=pattern):
         open_course()
@@ -444,7 +444,7 @@ def test_a_course_whose_path_has_glob_characters_is_refused(tmp_path: Path, name
 
 @pytest.mark.parametrize("number", ["six", 0, True])
 def test_an_invalid_number_of_workers_is_reported(course: Course, number: object) -> None:
-    (course.root / "my_course.py").write_text(f"c = get_config()\nc.Ds101.workers = {number!r}\n")
+    (course.root / "my_course.py").write_text(f"c = get_config()\nc.Ds101.workers = {number!r}\n", encoding="utf-8")
     with pytest.raises(
         CourseError, match=re.escape(f"c.Ds101.workers is {number!r}, but it must be a positive integer")
     ):
@@ -452,7 +452,7 @@ def test_an_invalid_number_of_workers_is_reported(course: Course, number: object
 
 
 def test_an_error_in_nbgrader_config_py_is_reported(course: Course) -> None:
-    with (course.root / "nbgrader_config.py").open("a") as config:
+    with (course.root / "nbgrader_config.py").open("a", encoding="utf-8") as config:
         config.write("\nc.CourseDirectory.course_id = ds101\n")
     with pytest.raises(CourseError, match=r"name 'ds101' is not defined \(.*/nbgrader_config.py, line \d+\)"):
         open_course(course.root)

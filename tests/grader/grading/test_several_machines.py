@@ -55,7 +55,7 @@ class Site:
     def __init__(self, network, folder, settings):
         self.network, self.home = network, folder
         self.course = make_course(folder / "course")
-        with (self.course.root / "nbgrader_config.py").open("a") as config:
+        with (self.course.root / "nbgrader_config.py").open("a", encoding="utf-8") as config:
             config.write('c.Ds101.limits = {"cell": 900, "notebook": 900}\n')
         with closing(sqlite3.connect(self.course.root / "gradebook.db")) as database:
             database.executescript(COUNT_WRITES)

@@ -131,7 +131,9 @@ def scores(db_url):
 def test_the_example_of_nbgrader_gets_the_scores_that_nbgrader_gives(tmp_path):
     example = Path(nbgrader_package.__file__).parent / "docs/source/user_guide"
     course, stock = make_course(tmp_path / "ds101"), make_course(tmp_path / "stock").root
-    (stock / "nbgrader_config.py").write_text("c = get_config()\nc.CourseDirectory.course_id = 'ds101'")
+    (stock / "nbgrader_config.py").write_text(
+        "c = get_config()\nc.CourseDirectory.course_id = 'ds101'", encoding="utf-8"
+    )
     for source, root in ((course.folder("source"), course.root), (stock / "source", stock)):
         shutil.copytree(example / "source" / NAME, source / NAME)
         shutil.copytree(example / "submitted/bitdiddle", root / "submitted/bitdiddle")
@@ -159,7 +161,7 @@ def test_the_example_of_nbgrader_gets_the_scores_that_nbgrader_gives(tmp_path):
 
 def test_a_group_is_collected_graded_and_given_feedback(course):
     enroll(course, CANVAS_GRADEBOOK)
-    (course.root / "groups.csv").write_text("group,student\nRed,ivogl\nRed,bkim\n")
+    (course.root / "groups.csv").write_text("group,student\nRed,ivogl\nRed,bkim\n", encoding="utf-8")
     import_groups(course, course.root / "groups.csv", "")
     with ZipFile(course.root / "canvas.zip", "w") as archive:
         archive.writestr(f"voglida_5001_900_{FIRST}.ipynb", work(FIRST, 0))
@@ -176,9 +178,9 @@ def test_a_group_is_collected_graded_and_given_feedback(course):
     with ZipFile(course.root / "feedback-ps1-canvas.zip") as archive:
         assert b"First reason." in archive.read("voglida_5001_902_feedback-ps1-1-ps1-1.html")
         assert b"Second reason." in archive.read("voglida_5001_902_feedback-ps1-2-ps1-2.html")
-    page = write_answers(course, NAME, None).read_text()
+    page = write_answers(course, NAME, None).read_text(encoding="utf-8")
     assert page.index("First reason.") < page.index('data-name="ps1-2/why"') < page.index("Second reason.")
-    assert "ps1-2/test (nbgrader test)" in write_report(course, NAME, None).read_text()
+    assert "ps1-2/test (nbgrader test)" in write_report(course, NAME, None).read_text(encoding="utf-8")
 
     with ZipFile(course.root / "canvas.zip", "w") as archive:
         archive.writestr(f"voglida_5001_903_{SECOND}.ipynb", work(SECOND, 2))

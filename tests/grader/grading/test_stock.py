@@ -44,9 +44,9 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     """Return a course that `nbgrader autograde` has graded: ada cheats, and bob submits a written answer late."""
     root = tmp_path_factory.mktemp("stock") / "course"
     course = make_course(root)
-    with (root / "nbgrader_config.py").open("a") as config:
+    with (root / "nbgrader_config.py").open("a", encoding="utf-8") as config:
         config.write(JUDGE)
-    (root / "deadlines.csv").write_text(LATE)
+    (root / "deadlines.csv").write_text(LATE, encoding="utf-8")
     cheat, answer = released(), released()
     for cell in cheat.cells:
         if cell.metadata.get("nbgrader", {}).get("grade_id") == "encode":
@@ -54,8 +54,8 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     for cell in answer.cells:
         if cell.metadata.get("nbgrader", {}).get("grade_id") == "reflection-limit":
             cell.source = "<script>alert(1)</script>"
-    (submit(course, "ada", notebook=cheat) / "page.html").write_text("<script>alert(1)</script>")
-    (submit(course, "bob", notebook=answer) / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC")
+    (submit(course, "ada", notebook=cheat) / "page.html").write_text("<script>alert(1)</script>", encoding="utf-8")
+    (submit(course, "bob", notebook=answer) / "timestamp.txt").write_text("2026-10-13 10:00:00 UTC", encoding="utf-8")
     nbgrader(course, "generate_assignment", LAB, "--force")
     nbgrader(course, "autograde", LAB)
     nbgrader(course, "generate_feedback", LAB)
@@ -81,7 +81,7 @@ def test_the_graded_notebook_and_the_feedback_have_reports_but_no_scripts_or_hid
     cells = {name: cell for cell in notebook.cells if (name := cell.metadata.get("nbgrader", {}).get("grade_id"))}
     assert cells["check-decoder"].outputs[0].data["text/plain"] == "report on check-decoder"
     assert "HIDDEN" not in cells["check-decoder"].source
-    page = (course.root / "feedback" / "bob" / LAB / f"{LAB}.html").read_text()
+    page = (course.root / "feedback" / "bob" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     assert "alert(1)" in page
     assert "<script>alert" not in page
     assert "HIDDEN TESTS" not in re.sub(r"<[^>]+>", "", page)
@@ -118,16 +118,19 @@ def test_an_lms_archive_is_collected_by_name(tmp_path: Path) -> None:
     for name in ("Ann Lee_4714", "Ann Lee B_4715"):  # Two namesakes, renamed manually in an unpacked archive.
         folder = course.root / "downloaded" / LAB / "archive" / "unpacked" / f"{name}_assignsubmission_file"
         folder.mkdir(parents=True)
-        (folder / f"{LAB}.ipynb").write_text(name)
+        (folder / f"{LAB}.ipynb").write_text(name, encoding="utf-8")
     nbgrader(course, "zip_collect", LAB, "--force")
-    collected = {path.parts[-3]: path.read_text() for path in course.root.glob(f"submitted/*/{LAB}/{LAB}.ipynb")}
+    collected = {
+        path.parts[-3]: path.read_text(encoding="utf-8") for path in course.root.glob(f"submitted/*/{LAB}/{LAB}.ipynb")
+    }
     both = {"Ann Lee": "Ann Lee_4714", "Ann Lee B": "Ann Lee B_4715"}
     assert collected == both | {"Ada Lovelace": "ada's", "Eve": "eve's", "hopperbob": "bob's"}
 
 
 def test_nbgrader_stops_instead_of_grading_without_the_sandbox_if_the_autograder_is_missing(tmp_path: Path) -> None:
     (tmp_path / "nbgrader_config.py").write_text(
-        "import sys\nsys.modules['autograder'] = None\n" + (ROOT / "nbgrader_config.py").read_text()
+        "import sys\nsys.modules['autograder'] = None\n" + (ROOT / "nbgrader_config.py").read_text(encoding="utf-8"),
+        encoding="utf-8",
     )
     command = [sys.executable, "-m", "nbgrader", "autograde", LAB]
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)

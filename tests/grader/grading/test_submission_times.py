@@ -65,7 +65,7 @@ def pass_deadline(course: Course) -> None:
     """Make the lab due now, and wait until the file system's coarser clock has passed that time."""
     due = datetime.now(UTC)
     path = course.root / "deadlines.csv"
-    path.write_text(f"lab,due,percent_per_day\nlab01,{due.isoformat()},50\n")
+    path.write_text(f"lab,due,percent_per_day\nlab01,{due.isoformat()},50\n", encoding="utf-8")
     wait_for(lambda: path.touch() or path.stat().st_ctime > due.timestamp() + 0.001)
 
 
@@ -99,7 +99,7 @@ def review(course: Course, student: str) -> None:
 
 def backdate(attempt: Path, time: str = EARLY) -> None:
     """Set back every time that the owner of an attempt can."""
-    (attempt / "timestamp.txt").write_text(time)
+    (attempt / "timestamp.txt").write_text(time, encoding="utf-8")
     for path in (*attempt.iterdir(), attempt):
         os.utime(path, (0, 0))
     attempt.rename(attempt.with_name(f"{attempt.name.partition('+')[0]}+{LAB}+{time}"))
@@ -118,7 +118,7 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
     (edited / NOTEBOOK).write_bytes(work(4))
     (course.root / "new.ipynb").write_bytes(work(4))
     (course.root / "new.ipynb").replace(replaced / NOTEBOOK)
-    (send(course, "stamp", work(4)) / "timestamp.txt").write_text(EARLY)
+    (send(course, "stamp", work(4)) / "timestamp.txt").write_text(EARLY, encoding="utf-8")
     backdate(send(course, "hidden", work(4)))
     backdate(send(course, "invalid", work(4)), "soon")
     send(course, "future", work(4))
@@ -133,7 +133,7 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
     assert f"the grade of stamp in {LAB} is held" in warnings[-1]
     assert hold_warnings(course, known=outcome.doubtful_times) == warnings
 
-    (course.folder("submitted") / "stamp" / LAB / "timestamp.txt").write_text("2020-01-01 10:00 UTC")
+    (course.folder("submitted") / "stamp" / LAB / "timestamp.txt").write_text("2020-01-01 10:00 UTC", encoding="utf-8")
     assert results(course)["stamp"] == ("2", "yes")  # The gradebook still has the old time.
     for path in (course.root / "exchange").rglob("*"):  # Changing permissions does not affect collected work.
         path.chmod(path.stat().st_mode)
@@ -143,7 +143,7 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
 
 
 def form_group(course: Course, lab: str = "") -> None:
-    (course.root / "groups.csv").write_text("group,members\nowls,ben1;ben2\n")
+    (course.root / "groups.csv").write_text("group,members\nowls,ben1;ben2\n", encoding="utf-8")
     import_groups(course, course.root / "groups.csv", lab)
 
 
@@ -166,7 +166,7 @@ def test_identical_work_in_the_exchange_keeps_its_time_and_its_review(course: Co
 
 def test_a_late_file_that_does_not_count_as_work_is_not_collected_with_the_earlier_time(course: Course) -> None:
     send(course, "ida", work(4))
-    (course.root / "home" / LAB / ".DS_Store").write_text("Code that the notebook runs")
+    (course.root / "home" / LAB / ".DS_Store").write_text("Code that the notebook runs", encoding="utf-8")
     send(course, "ida", work(4))
     exchange(course, "Collect")
     enroll(course, CLASS.replace("ben2,Ben,Kim,\n", ""))
@@ -186,7 +186,7 @@ def test_a_member_who_gets_the_groups_earlier_time_is_graded_without_their_late_
     enroll(course, "id\nben1\nben2\n")
     send(course, "ben2", work(4))
     pass_deadline(course)
-    (course.root / "home" / LAB / ".DS_Store").write_text("Code that the notebook runs")
+    (course.root / "home" / LAB / ".DS_Store").write_text("Code that the notebook runs", encoding="utf-8")
     attempt = send(course, "ben1", work(4))
     if is_graded_first:
         assert collect_and_grade(course)["ben1"] == ("2", "no")
@@ -197,7 +197,9 @@ def test_a_member_who_gets_the_groups_earlier_time_is_graded_without_their_late_
         graded = course.folder(step) / "ben1" / LAB
         assert not (graded / ".DS_Store").exists()
         # The student needs their own secret to fetch feedback.
-        assert (graded / SUBMISSION_SECRET).read_text() == (attempt / SUBMISSION_SECRET).read_text()
+        assert (graded / SUBMISSION_SECRET).read_text(encoding="utf-8") == (attempt / SUBMISSION_SECRET).read_text(
+            encoding="utf-8"
+        )
     (replaced,) = (course.folder("submitted") / REPLACED / "ben1").iterdir()
     assert (replaced / LAB / ".DS_Store").exists()
 
@@ -220,7 +222,7 @@ def test_a_time_that_is_set_back_by_a_few_seconds_right_after_submitting_is_not_
     wait_for(lambda: course.root.touch() or course.root.stat().st_ctime_ns > submitted)
     assert read_attempt(attempt, LAB, []).is_confirmed
     time = f"{datetime.now(UTC) - timedelta(seconds=5):%Y-%m-%d %H:%M:%S.%f} UTC"
-    (attempt / "timestamp.txt").write_text(time)
+    (attempt / "timestamp.txt").write_text(time, encoding="utf-8")
     renamed = attempt.rename(attempt.with_name(f"ida+{LAB}+{time}"))
     assert not read_attempt(renamed, LAB, []).is_confirmed
 
@@ -250,7 +252,7 @@ def folder(_day: int, notebook: bytes) -> dict[str, bytes]:
 
 def set_deadline(course: Course, extensions: str = "") -> None:
     (course.root / "deadlines.csv").write_text(
-        f"lab,student,due,percent_per_day\nlab01,,2026-10-12 12:00,50\n{extensions}"
+        f"lab,student,due,percent_per_day\nlab01,,2026-10-12 12:00,50\n{extensions}", encoding="utf-8"
     )
 
 
@@ -293,7 +295,7 @@ def test_a_moodle_worksheet_changes_the_time_only_for_new_work(course: Course, w
         collect_files(course, {moodle("Ida Vogl", 803): notebook})
         enroll(course, worksheet, LAB)
         (path,) = course.folder("submitted").glob(f"[!.]*/{LAB}/timestamp.txt")
-        assert path.read_text() == f"2026-10-{counted} 09:00:00 UTC\n"
+        assert path.read_text(encoding="utf-8") == f"2026-10-{counted} 09:00:00 UTC\n"
 
 
 @pytest.mark.extended
@@ -317,7 +319,9 @@ def test_a_folder_that_was_saved_again_or_graded_by_an_earlier_release_keeps_its
 def test_an_extension_names_a_student_as_a_groups_file_does_or_holds_the_penalties(course: Course) -> None:
     enroll(course, CLASS)
     for student, day in (("ida", 13), ("ben1", 13), ("ben2", 12)):
-        (submit(course, student, notebook=work(4)) / "timestamp.txt").write_text(f"2026-10-{day} 09:00 UTC")
+        (submit(course, student, notebook=work(4)) / "timestamp.txt").write_text(
+            f"2026-10-{day} 09:00 UTC", encoding="utf-8"
+        )
     set_deadline(course)
     grade(course)
     late, held, free = ("2", "no"), ("2", "yes"), ("4", "no")
@@ -335,7 +339,7 @@ def test_an_extension_names_a_student_as_a_groups_file_does_or_holds_the_penalti
 
 @pytest.mark.extended
 def test_without_a_class_list_an_extension_for_a_student_who_has_yet_to_submit_holds_no_one(course: Course) -> None:
-    (submit(course, "ivogl", notebook=work(4)) / "timestamp.txt").write_text("2026-10-13 09:00 UTC")
+    (submit(course, "ivogl", notebook=work(4)) / "timestamp.txt").write_text("2026-10-13 09:00 UTC", encoding="utf-8")
     set_deadline(course)
     grade(course)
     for name, is_held in (("treyes", "no"), ("ivogel", "yes"), ("ida@example.edu", "yes"), ("Ida Vogl", "yes")):

@@ -347,7 +347,7 @@ def test_an_unknown_object_is_shown_by_its_class_name() -> None:
 
 def test_only_the_students_own_source_lines_are_shown(tmp_path: Path) -> None:
     secret = tmp_path / "solution.py"
-    secret.write_text("the_solution()\n")
+    secret.write_text("the_solution()\n", encoding="utf-8")
     trust_sources({"/tmp/cell.py": ("cell [3]", "mine()\n")})
     assert trusted_location(("cell [3]", 1, "f\x1b")) == ("cell [3]", 1, "f�")
     for location in ((str(secret), 1, "f"), ("cell [3]", -1, "f"), ("cell [3]", 1 << 60, "f"), ("", 1, "f")):

@@ -100,8 +100,8 @@ class VectorClock:
 def test_an_object_may_use_classes_and_constants_from_modules_next_to_the_notebook(
     pool: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (tmp_path / "kinds_beside.py").write_text(KINDS)
-    (tmp_path / "clock_beside.py").write_text(CLOCK)
+    (tmp_path / "kinds_beside.py").write_text(KINDS, encoding="utf-8")
+    (tmp_path / "clock_beside.py").write_text(CLOCK, encoding="utf-8")
     monkeypatch.syspath_prepend(tmp_path)
     clock = importlib.import_module("clock_beside").VectorClock
     report = judge("lab05", pool("lab05", clock)["VectorClock"], worlds=frozenset({"orders"}))

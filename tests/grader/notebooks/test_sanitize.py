@@ -115,7 +115,7 @@ class Parts(HTMLParser):
 def shown_by_ds101() -> Iterator[tuple[str, str]]:
     """Yield all HTML outputs in the course's notebooks, such as reports, diagrams and quizzes, without scripts."""
     for path in sorted([*(ROOT / "course").glob("*.ipynb"), *(ROOT / "solutions").glob("*/*.ipynb")]):
-        for number, cell in enumerate(json.loads(path.read_text())["cells"]):
+        for number, cell in enumerate(json.loads(path.read_text(encoding="utf-8"))["cells"]):
             for output in cell.get("outputs", []):
                 if html := "".join(output.get("data", {}).get("text/html", "")):
                     yield f"{path.name} cell {number}", re.sub("<script>.*?</script>", "", html, flags=re.DOTALL)
@@ -303,7 +303,7 @@ def test_scripts_do_run_with_the_default_nbconvert_configuration(page, tmp_path)
 
 def scripts_run_by(page: Page, folder: Path, html: str) -> object:
     """Open the page, click every `javascript:` link, and return the record of the scripts that ran."""
-    (folder / "page.html").write_text(html)
+    (folder / "page.html").write_text(html, encoding="utf-8")
     page.route(re.compile("^(?!file:)"), lambda route: route.abort())
     page.goto((folder / "page.html").as_uri())
     for link in page.locator("a").all():

@@ -36,7 +36,7 @@ def test_the_report_explains_how_to_install_a_missing_bubblewrap(monkeypatch):
 
 def install_program(folder: Path, monkeypatch: pytest.MonkeyPatch, name: str, script: str) -> None:
     """Put a shell script first on PATH."""
-    (folder / name).write_text(f"#!/bin/sh\n{script}\n")
+    (folder / name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
     (folder / name).chmod(0o755)
     monkeypatch.setenv("PATH", str(folder), prepend=":")
 
@@ -80,7 +80,7 @@ def test_a_scope_of_the_users_systemd_is_used_only_if_it_is_delegated(
     workers_started, unit, is_delegated, tmp_path, monkeypatch
 ):
     scope = f"user.slice/user@{os.getuid()}.service/app.slice/{unit}"
-    (tmp_path / "cgroup").write_text(f"0::/{scope}{'/' + cgroups.SELF if workers_started else ''}\n")
+    (tmp_path / "cgroup").write_text(f"0::/{scope}{'/' + cgroups.SELF if workers_started else ''}\n", encoding="utf-8")
     script = 'case "$*" in --user*run-r1.scope) echo Delegate=yes;; *) echo Delegate=no;; esac'
     install_program(tmp_path, monkeypatch, "systemctl", script)
     monkeypatch.setattr(cgroups, "MOUNT", tmp_path)
@@ -130,9 +130,9 @@ def test_a_containers_capacity_is_reported_with_advice_if_it_is_too_small(tmp_pa
 @pytest.fixture
 def delegated(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Create a folder that looks like a delegated cgroup, without any of the kernel's behavior."""
-    (tmp_path / "cgroup.controllers").write_text("cpu memory pids\n")
-    (tmp_path / "cgroup.subtree_control").write_text("\n")
-    (tmp_path / "cgroup.procs").write_text("4242\n")
+    (tmp_path / "cgroup.controllers").write_text("cpu memory pids\n", encoding="utf-8")
+    (tmp_path / "cgroup.subtree_control").write_text("\n", encoding="utf-8")
+    (tmp_path / "cgroup.procs").write_text("4242\n", encoding="utf-8")
     monkeypatch.setenv("DS101_CGROUP", str(tmp_path))
     return tmp_path
 
@@ -140,17 +140,17 @@ def delegated(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_a_sandbox_gets_its_own_child_of_a_delegated_cgroup(delegated):
     group = cgroups.group(Limits(memory=1 << 30, disk=1 << 20, processes=10))
     assert group is not None
-    assert (delegated / "ds101-self" / "cgroup.procs").read_text() == "4242"
-    assert (delegated / "cgroup.subtree_control").read_text() == "+memory +pids"
-    assert (group.path / "memory.max").read_text() == str((1 << 30) + (1 << 20))
-    assert (group.path / "pids.max").read_text() == "13"
+    assert (delegated / "ds101-self" / "cgroup.procs").read_text(encoding="utf-8") == "4242"
+    assert (delegated / "cgroup.subtree_control").read_text(encoding="utf-8") == "+memory +pids"
+    assert (group.path / "memory.max").read_text(encoding="utf-8") == str((1 << 30) + (1 << 20))
+    assert (group.path / "pids.max").read_text(encoding="utf-8") == "13"
     assert not group.ran_out_of_memory()
-    (group.path / "memory.events").write_text("low 0\noom 1\noom_kill 2\n")
+    (group.path / "memory.events").write_text("low 0\noom 1\noom_kill 2\n", encoding="utf-8")
     assert group.ran_out_of_memory()
 
 
 def test_no_cgroup_is_created_without_the_required_controllers(delegated):
-    (delegated / "cgroup.controllers").write_text("cpu\n")
+    (delegated / "cgroup.controllers").write_text("cpu\n", encoding="utf-8")
     assert cgroups.group(Limits()) is None
 
 

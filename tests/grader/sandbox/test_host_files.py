@@ -18,7 +18,7 @@ MUTANT = "autograder/mutants/lab01.py"
 def write(folder: Path, *names: str) -> None:
     for name in names:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_text("content")
+        (folder / name).write_text("content", encoding="utf-8")
     for path in folder.rglob("*"):
         path.chmod(0o755)
 

@@ -358,7 +358,7 @@ def test_stock_nbgrader_runs_submissions_in_the_sandbox(tmp_path):
     places = [str(tmp_path / name) for name in ("gradebook.db", "solutions", "submitted", "nbgrader_config.py")]
     notebook.cells[0].source = "x = 2\n" + SPY.replace("PLACES", repr([*places, str(ROOT / "tests")]))
     nbformat.write(notebook, submitted / f"{LAB}.ipynb")
-    (submitted / "notes.txt").write_text("mine")
+    (submitted / "notes.txt").write_text("mine", encoding="utf-8")
     nbgrader("autograde", LAB)
     graded = nbformat.read(tmp_path / "autograded" / "ada" / LAB / f"{LAB}.ipynb", as_version=4)
     outputs = [output.text for cell in graded.cells if cell.cell_type == "code" for output in cell.outputs]

@@ -88,7 +88,7 @@ def read(paths: list[Path], **settings: Any) -> list[str]:
 @pytest.mark.sandbox
 def test_the_hosts_files_cannot_be_read(user_mode, tmp_path):
     gradebook = tmp_path / "gradebook.db"
-    gradebook.write_text("marks")
+    gradebook.write_text("marks", encoding="utf-8")
     secrets = [
         Path("/etc/shadow"), gradebook, ROOT / "solutions", ROOT / "tests", ROOT / "nbgrader_config.py",
         ROOT / "autograder", ROOT / "submitted", ROOT / "labs", ROOT / ".git", Path.home() / ".ssh", Path("/var"),
@@ -120,7 +120,7 @@ def test_another_sandboxs_folder_is_invisible(user_mode, tmp_path):
     mine, theirs = tmp_path / "mine", tmp_path / "theirs"
     for folder in (mine, theirs):
         folder.mkdir()
-        (folder / "answer").write_text("42")
+        (folder / "answer").write_text("42", encoding="utf-8")
     with start([sys.executable, "-c", "import time; time.sleep(60)"], folder=theirs):
         assert read([theirs / "answer", mine / "answer"], folder=mine) == ["FileNotFoundError", f"{mine / 'answer'} 2"]
 
@@ -483,7 +483,7 @@ def test_no_program_starts_without_bubblewrap(fresh_probe, monkeypatch):
 @pytest.mark.subprocess
 def test_forbidden_namespaces_are_reported_with_a_fix(fresh_probe, monkeypatch, tmp_path):
     fake = tmp_path / "bwrap"
-    fake.write_text("#!/bin/sh\necho 'bwrap: No permissions to create new namespace' >&2\nexit 1\n")
+    fake.write_text("#!/bin/sh\necho 'bwrap: No permissions to create new namespace' >&2\nexit 1\n", encoding="utf-8")
     fake.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setattr(probe, "_setting", {"kernel/apparmor_restrict_unprivileged_userns": "1"}.get)

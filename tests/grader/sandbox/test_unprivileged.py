@@ -34,12 +34,12 @@ def processes_of(user: int) -> list[psutil.Process]:
 @pytest.mark.extended
 @pytest.mark.needs("root")
 def test_a_program_has_no_privileges_and_cannot_touch_private_files(tmp_path: Path) -> None:
-    (secret := tmp_path / "secret").write_text("confidential")
+    (secret := tmp_path / "secret").write_text("confidential", encoding="utf-8")
     script = f"cat {secret}; echo changed > {secret}; kill -0 $PPID && echo signaled; id -u; id -G"
     user, group, *status = output(f"{script}; grep -E '^(CapEff|NoNewPrivs|Seccomp):' /proc/self/status | cut -f2")
     assert user == group != "0"
     assert status == ["0" * 16, "1", "2"]
-    assert secret.read_text() == "confidential"
+    assert secret.read_text(encoding="utf-8") == "confidential"
 
 
 @pytest.mark.extended

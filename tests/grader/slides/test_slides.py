@@ -206,7 +206,7 @@ def test_formulas_dollar_signs_and_links_keep_their_text(tmp_path, text, shown):
 def test_every_deck_that_matches_no_chapter_gets_a_warning(tmp_path, capsys):
     (tmp_path / "slides").mkdir()
     for name in ("07-the-cap-theorem", "07-cap", "cap", "README"):
-        (tmp_path / f"slides/{name}.md").write_text("## A claim")
+        (tmp_path / f"slides/{name}.md").write_text("## A claim", encoding="utf-8")
     write_decks(tmp_path, ROOT, ["07"], tmp_path)
     assert re.findall(r"([\w-]+)\.md is not used", capsys.readouterr().err) == ["07-cap", "cap"]
 
@@ -249,7 +249,7 @@ def test_an_edited_source_is_noticed(tmp_path):
 
 @pytest.mark.parametrize("content", ["", "[]", json.dumps({"cells": [{}]})])
 def test_a_damaged_notebook_is_reported(tmp_path, content):
-    (tmp_path / "chapter.ipynb").write_text(content)
+    (tmp_path / "chapter.ipynb").write_text(content, encoding="utf-8")
     with pytest.raises(NotebookError, match="ds101 notebooks"):
         Chapter(tmp_path / "chapter.ipynb")
 

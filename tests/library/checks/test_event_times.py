@@ -35,7 +35,7 @@ def as_edn(event: dict[str, Any]) -> str:
 @pytest.fixture
 def judge(tmp_path: Path) -> Judge:
     def run(text: str, model: str = "register") -> CheckResult:
-        (tmp_path / "history").write_text(text)
+        (tmp_path / "history").write_text(text, encoding="utf-8")
         return history_file.judge(tmp_path / "history", model, initial="0")
 
     return run

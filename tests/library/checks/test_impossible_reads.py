@@ -169,5 +169,7 @@ def test_a_failed_request_that_the_model_does_not_know_does_not_cost_the_verdict
 
 def test_a_note_names_a_failed_write_whose_value_was_also_written_earlier(tmp_path: Any) -> None:
     rows = [("write 1", "ok"), ("write 2", "ok"), ("write 1", "fail"), ("read 1", "ok")]
-    (tmp_path / "log").write_text("".join(f"0 :invoke :{call}\n0 :{outcome} :{call}\n" for call, outcome in rows))
+    (tmp_path / "log").write_text(
+        "".join(f"0 :invoke :{call}\n0 :{outcome} :{call}\n" for call, outcome in rows), encoding="utf-8"
+    )
     assert "p0's write(1) at 4 s, which was recorded as failed" in judge(tmp_path / "log", "register").note

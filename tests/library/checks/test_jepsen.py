@@ -49,19 +49,19 @@ def run(*arguments: str) -> tuple[int, str]:
 
 def test_an_edn_history_is_checked_from_the_command_line(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
-    file.write_text(KEY_VALUE % "xy")
+    file.write_text(KEY_VALUE % "xy", encoding="utf-8")
     assert run(str(file), "--model", "kv") == (
         0,
         "✓ Every operation appears to take effect atomically between its invocation and its reply.\n\n"
         "  3 operations, 6 steps\n",
     )
-    file.write_text(KEY_VALUE % "yx")
+    file.write_text(KEY_VALUE % "yx", encoding="utf-8")
     status, output = run(str(file), "--model", "kv", "--svg", str(tmp_path / "timeline.svg"))
     assert status == 1
     assert "p2's get() → 'yx' (4–5 s) cannot be placed" in output
-    assert "<svg" in (tmp_path / "timeline.svg").read_text()
+    assert "<svg" in (tmp_path / "timeline.svg").read_text(encoding="utf-8")
     assert run(str(file), "--model", "kv", "--html", str(tmp_path / "report.html"))[0] == 1
-    page = (tmp_path / "report.html").read_text()
+    page = (tmp_path / "report.html").read_text(encoding="utf-8")
     assert "<title>history.edn</title>" in page
     assert "cannot be placed" in page
     assert "<svg" in page
@@ -69,16 +69,16 @@ def test_an_edn_history_is_checked_from_the_command_line(tmp_path: Path) -> None
 
 def test_a_log_of_etcds_tests_is_checked(tmp_path: Path) -> None:
     file = tmp_path / "etcd.log"
-    file.write_text(ETCD % "fail")
+    file.write_text(ETCD % "fail", encoding="utf-8")
     assert run(str(file))[0] == 0
-    file.write_text(ETCD % "ok")
+    file.write_text(ETCD % "ok", encoding="utf-8")
     assert run(str(file))[0] == 1
     assert [o.outcome for o in jepsen.parse(ETCD % "fail")] == ["ok", "fail", "info", "fail", "ok"]
 
 
 def test_a_search_that_exceeds_its_budget_exits_with_2(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
-    file.write_text(KEY_VALUE % "xy")
+    file.write_text(KEY_VALUE % "xy", encoding="utf-8")
     status, output = run(str(file), "--model", "kv", "--steps", "1")
     assert status == 2
     assert "no verdict within 1 step" in output
@@ -125,7 +125,7 @@ def test_a_malformed_history_raises_an_error_that_says_why(text: str, message: s
 
 def test_a_bad_file_or_bad_arguments_exit_with_3(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
-    file.write_text("")
+    file.write_text("", encoding="utf-8")
     for arguments, message in [
         ([str(tmp_path / "none.edn")], "Cannot read"),
         ([str(tmp_path)], "Cannot read"),
@@ -137,11 +137,11 @@ def test_a_bad_file_or_bad_arguments_exit_with_3(tmp_path: Path) -> None:
         status, output = run(*arguments)
         assert status == 3, arguments
         assert message in output
-    file.write_text("{:process 0, :type :invoke, :f :frob}")
+    file.write_text("{:process 0, :type :invoke, :f :frob}", encoding="utf-8")
     assert run(str(file))[0] == 3
-    file.write_text(READ % 0)
+    file.write_text(READ % 0, encoding="utf-8")
     assert run(str(file), "--initial", "0", "--model", "queue")[0] == 3
-    file.write_text("[{:process :nemesis, :type :info, :f :kill, :value nil}]")
+    file.write_text("[{:process :nemesis, :type :info, :f :kill, :value nil}]", encoding="utf-8")
     assert run(str(file))[0] == 2, "there is nothing to check"
     assert run("--help")[0] == 0
 
@@ -152,7 +152,7 @@ READ = "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :o
 def test_a_register_can_have_any_initial_value(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
     for value, other in ("0", "1"), ('"x"', '"y"'), ("[1 2]", "[1 3]"):
-        file.write_text(READ % value)
+        file.write_text(READ % value, encoding="utf-8")
         assert run(str(file))[0] == 1
         assert run(str(file), "--initial", value)[0] == 0
         assert run(str(file), "--initial", other)[0] == 1
@@ -188,7 +188,7 @@ def test_a_history_may_be_json() -> None:
 
 def test_the_show_option_prints_a_valid_order(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
-    file.write_text(KEY_VALUE % "xy")
+    file.write_text(KEY_VALUE % "xy", encoding="utf-8")
     status, output = run(str(file), "--model", "kv", "--show")
     assert status == 0
     order = output.partition("A valid order for 0:\n")[2].splitlines()
@@ -202,12 +202,13 @@ def test_the_show_option_prints_a_valid_order(tmp_path: Path) -> None:
 def test_an_unusual_recording_gets_a_note(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
     file.write_text(
-        "{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3}\n" + READ % 3
+        "{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3}\n" + READ % 3,
+        encoding="utf-8",
     )
     status, output = run(str(file))
     assert status == 1
     assert "p0 read 3, which only a failed write has written" in output
-    file.write_text((READ % "[7 1]").replace("nil", "[7 nil]"))
+    file.write_text((READ % "[7 1]").replace("nil", "[7 nil]"), encoding="utf-8")
     status, output = run(str(file))
     assert status == 1
     assert "--keyed" in output
@@ -219,7 +220,7 @@ def test_the_steps_of_an_abridged_report_keep_their_original_numbers(tmp_path: P
     writes = "".join(
         f"{{:process 0, :type :{kind}, :f :write, :value {n}}}\n" for n in range(1, 31) for kind in ("invoke", "ok")
     )
-    file.write_text(writes + READ % 7)
+    file.write_text(writes + READ % 7, encoding="utf-8")
     lines = [line.split() for line in run(str(file))[1].splitlines()]
     numbers = [line[0] for line in lines if line[-5:-1] == ["s", "the", "value", "is"] or line[-1:] == ["more"]]
     assert numbers == ["…", "7", "8", "…", "26", "27", "28", "29", "30"]

@@ -214,7 +214,7 @@ def test_huge_values_are_shortened_in_every_output(judge: Judge, tmp_path: Path)
 def test_an_output_file_that_cannot_be_written_is_refused(judge: Judge, tmp_path: Path, option: str) -> None:
     for path in tmp_path / "no" / "x", tmp_path, tmp_path / "history":
         assert_refused(judge(WRITE, option, path), "Cannot write")
-        assert (tmp_path / "history").read_text() == WRITE
+        assert (tmp_path / "history").read_text(encoding="utf-8") == WRITE
     assert_refused(judge(WRITE, option, tmp_path / ("x" * 300)), "Cannot write")
 
 
@@ -245,7 +245,7 @@ def test_output_in_code_page_1252_uses_replacements(tmp_path: Path) -> None:
 
 @pytest.mark.subprocess
 def test_a_reader_that_closes_the_pipe_does_not_change_the_exit_code(tmp_path: Path) -> None:
-    (tmp_path / "history").write_text(WRITE)
+    (tmp_path / "history").write_text(WRITE, encoding="utf-8")
     reading, writing = os.pipe()
     os.close(reading)
     result = python("-m", "ds101", "judge", tmp_path / "history", stdout=writing)

@@ -111,6 +111,8 @@ def test_the_weak_levels_agree_with_a_brute_force_oracle(
 def test_the_command_line_checks_read_uncommitted(tmp_path: Path) -> None:
     file = tmp_path / "history.edn"
     events = [("invoke", "[:w 5 1]"), ("fail", "[:w 5 1]"), ("invoke", "[:r 5 nil]"), ("ok", "[:r 5 1]")]
-    file.write_text("".join(f"{{:process 0, :type :{kind}, :f :txn, :value [{step}]}}\n" for kind, step in events))
+    file.write_text(
+        "".join(f"{{:process 0, :type :{kind}, :f :txn, :value [{step}]}}\n" for kind, step in events), encoding="utf-8"
+    )
     command = ["judge", str(file), "--model", "txn", "--isolation"]
     assert [CliRunner().invoke(app, [*command, level]).exit_code for level in (RU, RC)] == [0, 1]

@@ -403,7 +403,8 @@ def test_the_command_line_shows_the_validated_order(tmp_path: Path) -> None:
             f"{{:process 0, :type :{kind}, :f :txn, :value [{step}]}}\n"
             for step in ("[:w 5 1]", "[:w 5 2]", "[:r 5 1]")
             for kind in ("invoke", "ok")
-        )
+        ),
+        encoding="utf-8",
     )
     command = ["judge", str(file), "--model", "txn", "--show"]
     result = CliRunner().invoke(app, command)

@@ -58,7 +58,7 @@ def run(directory, *arguments, text=""):
 
 
 def test_a_script_without_a_main_guard(tmp_path):
-    (tmp_path / "script.py").write_text(NODES + USE)
+    (tmp_path / "script.py").write_text(NODES + USE, encoding="utf-8")
     assert run(tmp_path, "script.py") == ANSWER
 
 
@@ -67,13 +67,13 @@ def test_a_script_where_processes_are_not_forked(tmp_path, monkeypatch):
     use = USE.replace(
         "21)))", "21)))\n    world.crash('n1')\n    world.restart('n1')\n    print(world.call('n1', Ask(1)).number)"
     )
-    (tmp_path / "script.py").write_text(NODES + use)
+    (tmp_path / "script.py").write_text(NODES + use, encoding="utf-8")
     assert run(tmp_path, "script.py") == f"{ANSWER}2\n"
 
 
 def test_a_script_with_a_main_guard(tmp_path):
     guarded = f"{NODES}\nif __name__ == '__main__':\n{textwrap.indent(USE, '    ')}"
-    (tmp_path / "script.py").write_text(guarded)
+    (tmp_path / "script.py").write_text(guarded, encoding="utf-8")
     assert run(tmp_path, "script.py") == ANSWER
 
 
@@ -83,8 +83,8 @@ def test_a_program_from_a_pipe_or_a_command_line(tmp_path):
 
 
 def test_nodes_from_a_module_beside_the_script(tmp_path):
-    (tmp_path / "clerks.py").write_text(NODES)
-    (tmp_path / "script.py").write_text(f"from clerks import *\n{USE}")
+    (tmp_path / "clerks.py").write_text(NODES, encoding="utf-8")
+    (tmp_path / "script.py").write_text(f"from clerks import *\n{USE}", encoding="utf-8")
     assert run(tmp_path, "script.py") == ANSWER
     assert run(tmp_path, "-m", "script") == ANSWER
 
@@ -114,7 +114,9 @@ def test_node_classes_defined_in_a_function_keep_their_closures(tmp_path):
 
 def test_a_users_own_pytest_test(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
-    (tmp_path / "test_clerks.py").write_text(f"{NODES}\ndef test_it(capsys):\n{textwrap.indent(USE, '    ')}")
+    (tmp_path / "test_clerks.py").write_text(
+        f"{NODES}\ndef test_it(capsys):\n{textwrap.indent(USE, '    ')}", encoding="utf-8"
+    )
     output = run(tmp_path, "-m", "pytest", "-q", "-p", "no:cacheprovider", "test_clerks.py")
     assert "1 passed" in output
 

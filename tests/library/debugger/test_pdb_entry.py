@@ -94,7 +94,7 @@ def test_the_command_writes_the_debugger_and_enters_pdb_through_a_pipe(tmp_path,
         return subprocess.run([*CHECK, *options], cwd=tmp_path, input=keys, capture_output=True, text=True, check=False)
 
     monkeypatch.delenv(IGNORE_SAVED)
-    (tmp_path / "solution.py").write_text(STORE)
+    (tmp_path / "solution.py").write_text(STORE, encoding="utf-8")
     first = run("--debugger", "run.html")
     assert (first.returncode, first.stderr) == (1, "")
     assert "data-tape" in (tmp_path / "run.html").read_text(encoding="utf-8")

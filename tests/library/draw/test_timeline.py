@@ -121,7 +121,7 @@ def test_text_never_overlaps_in_a_random_timeline(bars: list[Bar]) -> None:
 
 @pytest.mark.browser
 def test_a_timeline_fits_its_width_in_a_browser(page: Any, tmp_path: Path) -> None:
-    (tmp_path / "timeline.svg").write_text(timeline(BARS, title="Operations").svg)
+    (tmp_path / "timeline.svg").write_text(timeline(BARS, title="Operations").svg, encoding="utf-8")
     page.goto((tmp_path / "timeline.svg").as_uri())
     widths = page.evaluate("[...document.querySelectorAll('text')].map(t => t.getBBox().x + t.getBBox().width)")
     assert max(widths) <= 860

@@ -206,7 +206,7 @@ def search_file(folder: Path, body: str) -> Exploration:
     """Search with an action whose source is available, as it is in a script or a notebook."""
     lines = body.replace("\n", "\n    ")
     path = folder / "action.py"
-    path.write_text(f"{HELPERS}\ndef action(self):\n    {lines}\n")
+    path.write_text(f"{HELPERS}\ndef action(self):\n    {lines}\n", encoding="utf-8")
     return search(runpy.run_path(str(path))["action"])
 
 
@@ -284,7 +284,9 @@ def test_a_dependence_is_found_after_many_runs_without_one(setup: str, body: str
 
 
 def test_a_dependence_in_a_helper_module_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
-    (tmp_path / "lease_helpers.py").write_text("from time import time\ndef expired(): return time() > 7e9\nUSES = 0\n")
+    (tmp_path / "lease_helpers.py").write_text(
+        "from time import time\ndef expired(): return time() > 7e9\nUSES = 0\n", encoding="utf-8"
+    )
     monkeypatch.syspath_prepend(tmp_path)
     monkeypatch.setitem(sys.modules, "lease_helpers", importlib.import_module("lease_helpers"))
     assert "lease_helpers.py, line 2" in search(compiled("import lease_helpers as h", "return h.expired()")).why

@@ -377,7 +377,7 @@ def test_the_trace_records_the_actions_of_clients_and_handlers(capsys: pytest.Ca
 
 
 def test_only_a_long_search_shows_a_progress_line():
-    console = Console(force_terminal=True, width=100, file=open("/dev/null", "w"), record=True)
+    console = Console(force_terminal=True, width=100, file=open("/dev/null", "w", encoding="utf-8"), record=True)
     with Progress(console) as progress:
         progress.report(1_000, 3, elapsed=0.5)
         assert console.export_text() == ""

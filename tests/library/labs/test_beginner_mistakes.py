@@ -56,7 +56,7 @@ def checked(tmp_path):
 
     def check_part(lab, part, source):
         path = tmp_path / "solution.py"
-        path.write_text(source)
+        path.write_text(source, encoding="utf-8")
         with loading(path, lab) as loader, closing(loader.tasks()) as tasks:
             with closing(reports(lab, *next(tasks).parts.values(), only=part, effort=IN_MEMORY)) as steps:
                 return next(report for report, current in steps if report.first or current is None)
@@ -169,7 +169,10 @@ def test_a_stale_message_class_is_named(checked):
 
 def test_check_names_a_stale_message_class_although_it_prevents_the_export(tmp_path):
     path = tmp_path / "solution.py"
-    path.write_text(Reference("lab10", "AvailableStore", "answer").edited("", "").source + "class Have(Message): pass")
+    path.write_text(
+        Reference("lab10", "AvailableStore", "answer").edited("", "").source + "class Have(Message): pass",
+        encoding="utf-8",
+    )
     with loading(path, "lab10") as loader, closing(loader.tasks()) as tasks:
         with pytest.raises(Mistake, match="AvailableStore still handles an earlier version of Have"):
             check("lab10", next(tasks).parts["AvailableStore"])
@@ -226,6 +229,6 @@ def test_a_notebook_whose_class_is_rejected_gets_three_lines_instead_of_the_next
     later = "class LockService(Server):\n    def start(self): raise NotYet"
     cells = (STORE.format("").replace("@on(Read)", "@on"), "check('lab06', Store)", later)
     path = tmp_path / "solution.ipynb"
-    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": cell} for cell in cells]}))
+    path.write_text(json.dumps({"cells": [{"cell_type": "code", "source": cell} for cell in cells]}), encoding="utf-8")
     with pytest.raises(Mistake, match=r"^@on above read .*\n.*line 12, in read:  @on\nWrite @on\(YourMessage\)\.$"):
         check_file("lab06", path, "", IN_MEMORY)

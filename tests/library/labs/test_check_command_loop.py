@@ -25,7 +25,7 @@ def saving(monkeypatch, brief_analysis):
 @pytest.mark.subprocess
 def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
     path = tmp_path / "my solution.py"
-    path.write_text(ENCODE.format("message"))
+    path.write_text(ENCODE.format("message"), encoding="utf-8")
     assert not check_file("lab01", path, "frame format", Effort())
     assert (tmp_path / FOLDER).is_dir()
     capsys.readouterr()
@@ -35,7 +35,7 @@ def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
     (command,) = re.findall(r"Replay:  (.*)", output)
     assert not check_file("lab01", path, "", Effort(replay="last"))
 
-    path.write_text(ENCODE.format("message.encode()"))
+    path.write_text(ENCODE.format("message.encode()"), encoding="utf-8")
     environment = os.environ | {"PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"}
     run = subprocess.run(command, shell=True, env=environment, capture_output=True, text=True, check=False)
     assert (run.returncode, run.stderr) == (0, "")

@@ -208,10 +208,10 @@ def test_a_counterexample_of_another_version_is_not_used(monkeypatch):
 
 
 def test_counterexamples_stay_in_memory_if_the_folder_cannot_be_written(folder):
-    folder.write_text("my notes")
+    folder.write_text("my notes", encoding="utf-8")
     unique(Forgetful, seed=2)
     assert unique(Forgetful) == 0
-    assert folder.read_text() == "my notes"
+    assert folder.read_text(encoding="utf-8") == "my notes"
 
 
 def test_a_shrunk_run_alone_never_fails_a_solution(folder):

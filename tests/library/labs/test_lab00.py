@@ -23,7 +23,7 @@ def door(tmp_path_factory):
     def load(old="", new=""):
         assert old in source
         path = tmp_path_factory.mktemp("door") / "door.py"
-        path.write_text(f"from ds101 import Node, on\n{source.replace(old, new)}\n")
+        path.write_text(f"from ds101 import Node, on\n{source.replace(old, new)}\n", encoding="utf-8")
         return runpy.run_path(str(path), run_name="__main__")["Door"]
 
     return load

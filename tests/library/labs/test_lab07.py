@@ -35,7 +35,9 @@ def test_real_processes_write_real_files_with_the_sequential_result(tmp_path: Pa
         world.call("n1", Wait(), timeout=60)
         everything = world.call("files", Read(["out-0", "out-1"], REDUCE), timeout=60).pairs
     assert dict(everything) == COUNT.run(PAGES)
-    assert len(everything) == sum(len((tmp_path / f"out-{part}.txt").read_text().splitlines()) for part in (0, 1))
+    assert len(everything) == sum(
+        len((tmp_path / f"out-{part}.txt").read_text(encoding="utf-8").splitlines()) for part in (0, 1)
+    )
 
 
 @pytest.mark.parametrize("in_folder", [False, True])

@@ -201,7 +201,7 @@ def test_an_interrupt_of_the_analysis_keeps_the_report(outputs, monkeypatch):
 
 def test_an_interrupted_command_prints_one_line_and_exits_with_130(tmp_path):
     path = tmp_path / "solution.py"
-    path.write_text("import signal\nsignal.raise_signal(signal.SIGINT)\n")
+    path.write_text("import signal\nsignal.raise_signal(signal.SIGINT)\n", encoding="utf-8")
     result = CliRunner().invoke(app, ["check", "lab96", str(path)])
     assert (result.exit_code, result.output) == (130, f"{NO_SCORE}\n")
 

@@ -20,11 +20,11 @@ PARTITION, CRASH = frozenset({"partition"}), frozenset({"crash"})
 def run_example(tmp_path):
     def run(workload, edits=None, *, until, node_count=1, time_limit=0.3, recovery_time=0.0, **settings):
         """Test an edited example. Short runs prove little on a stalled machine, so lengthen them until one does."""
-        source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text()
+        source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text(encoding="utf-8")
         for old, new in (edits or {}).items():
             assert source.count(old) == 1
             source = source.replace(old, new)
-        (tmp_path / "program.py").write_text(source)
+        (tmp_path / "program.py").write_text(source, encoding="utf-8")
         shutil.copy(EXAMPLES / "node.py", tmp_path)
         command = (sys.executable, "-S", str(tmp_path / "program.py"))
         for scale in (1, 3, 9, 27):

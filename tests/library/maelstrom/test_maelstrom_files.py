@@ -82,7 +82,7 @@ def test_a_history_without_a_model_or_with_malformed_replies_is_still_saved(work
 
 def new_run(store, name):
     (store / name).mkdir()
-    (store / name / "report.html").write_text(name)
+    (store / name / "report.html").write_text(name, encoding="utf-8")
     return point_latest_to(store / name)
 
 
@@ -93,9 +93,9 @@ def test_latest_follows_the_newest_run_with_or_without_symbolic_links(tmp_path, 
     with monkeypatch.context() as patch:
         patch.setattr(Path, "symlink_to", refuse)
         assert [new_run(tmp_path, name) for name in ("run-1", "run-2")] == [None, None]
-    assert (tmp_path / "latest").read_text().endswith("\nrun-2\n")
+    assert (tmp_path / "latest").read_text(encoding="utf-8").endswith("\nrun-2\n")
     assert [new_run(tmp_path, name) for name in ("run-3", "run-4")] == [None, None]
-    assert (tmp_path / "latest/report.html").read_text() == "run-4"
+    assert (tmp_path / "latest/report.html").read_text(encoding="utf-8") == "run-4"
     assert main(["serve", "--output", str(tmp_path), "--port", "80"]) == 0
     output = capsys.readouterr()
     assert "run-4/report.html" in output.out
@@ -110,7 +110,7 @@ def test_latest_is_updated_where_a_link_to_a_folder_cannot_be_replaced(tmp_path,
 
     monkeypatch.setattr(Path, "replace", replace_as_on_windows)
     assert [new_run(tmp_path, name) for name in ("run-1", "run-2")] == [None, None]
-    assert (tmp_path / "latest/report.html").read_text() == "run-2"
+    assert (tmp_path / "latest/report.html").read_text(encoding="utf-8") == "run-2"
     assert (tmp_path / "run-1/report.html").is_file()
 
 

@@ -129,7 +129,7 @@ def test_a_file_that_cannot_run_is_explained(tmp_path, content, mode, explanatio
 @pytest.mark.needs("posix")
 def test_a_relative_path_is_resolved_at_once(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "my node").write_text("#!/bin/sh\n")
+    (tmp_path / "my node").write_text("#!/bin/sh\n", encoding="utf-8")
     (tmp_path / "my node").chmod(0o755)
     assert resolve_command("my node") == (os.path.abspath("my node"),)
     assert os.path.isabs(resolve_command(["sh", "my node"])[0])

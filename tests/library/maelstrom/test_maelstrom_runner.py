@@ -50,7 +50,7 @@ else:
 
 def command(tmp_path, handler):
     path = tmp_path / "program.py"
-    path.write_text(PROGRAM + textwrap.indent(handler, "    "))
+    path.write_text(PROGRAM + textwrap.indent(handler, "    "), encoding="utf-8")
     return (sys.executable, "-S", str(path))
 
 

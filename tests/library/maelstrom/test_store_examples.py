@@ -19,9 +19,9 @@ WEAK = {"consistency_models": ("read-uncommitted", "read-committed")}
 
 def runs(folder, workload, old="", new="", **settings):
     """Yield ever longer tests of an edited example, because a stalled machine sends few requests in a short one."""
-    source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text()
+    source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text(encoding="utf-8")
     assert old in source
-    (folder / "program.py").write_text(source.replace(old, new))
+    (folder / "program.py").write_text(source.replace(old, new), encoding="utf-8")
     shutil.copy(EXAMPLES / "node.py", folder)
     command = (sys.executable, "-S", str(folder / "program.py"))
     for time_limit in (0.5, 2, 8, 20):

@@ -58,7 +58,7 @@ needs_lazy_annotations = pytest.mark.needs("python3.14")
 )
 def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
     program = tmp_path / "plants.py"
-    program.write_text(header + PROGRAM)
+    program.write_text(header + PROGRAM, encoding="utf-8")
     result = subprocess.run([sys.executable, program], capture_output=True, text=True)
     watered, rejected, *grown = result.stdout.splitlines()
     assert (watered, rejected.startswith(REJECTED), grown, result.stderr) == (WATERED, True, [GROWN, GROWN], "")

@@ -492,7 +492,7 @@ def test_the_factory_of_a_defaultdict_cannot_be_a_closure(context):
 
 def test_an_attribute_cannot_hold_an_open_file(context, tmp_path):
     node = Ponger(context)
-    with (tmp_path / "log").open("w") as file:
+    with (tmp_path / "log").open("w", encoding="utf-8") as file:
         assert error_from(lambda: setattr(node, "log_file", file)).startswith("self.log_file holds a TextIOWrapper")
 
 

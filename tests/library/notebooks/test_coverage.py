@@ -24,14 +24,16 @@ CELL = "```{code-cell}\n:tags: [id-%s]\n\n1\n```\n"
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
     (tmp_path / "course/source").mkdir(parents=True)
-    (tmp_path / "course/coverage.toml").write_text(PLAN)
+    (tmp_path / "course/coverage.toml").write_text(PLAN, encoding="utf-8")
     write(tmp_path, "01", "D1", "C10", "D1")
     write(tmp_path, "02", "C10")
     return tmp_path
 
 
 def write(root: Path, chapter: str, *ids: str) -> None:
-    (root / f"course/source/{chapter}-x.md").write_text("\n".join(["# X\n", *(CELL % id_ for id_ in ids)]))
+    (root / f"course/source/{chapter}-x.md").write_text(
+        "\n".join(["# X\n", *(CELL % id_ for id_ in ids)]), encoding="utf-8"
+    )
 
 
 def test_every_topic_lists_the_cells_that_are_tagged_with_it(root):
@@ -59,6 +61,6 @@ def test_topics_are_missing_only_from_finished_chapters(root):
 )
 def test_a_plan_and_tags_that_contradict_each_other_are_an_error(root, ids, plan, message):
     write(root, "01", *ids)
-    (root / "course/coverage.toml").write_text(plan)
+    (root / "course/coverage.toml").write_text(plan, encoding="utf-8")
     with pytest.raises(NotebookError, match=message):
         coverage(root)

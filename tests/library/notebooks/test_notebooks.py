@@ -55,11 +55,11 @@ def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
     settings = '"grade": true, "grade_id": "c", "locked": true, "schema_version": 3, "solution": false'
     code = 'if False:\n    check("lab01", encode)\n'
     source = root / "solutions/lab01_encoding.py"
-    source.write_text(f"# %% nbgrader={{{settings}}}\n{code}")
+    source.write_text(f"# %% nbgrader={{{settings}}}\n{code}", encoding="utf-8")
     list(build(root))
     (cell,) = nbformat.read(root / "labs/lab01-encoding/lab01-encoding.ipynb", as_version=4).cells
     assert cell.metadata.nbgrader.points == 4
-    source.write_text(f'# %% nbgrader={{{settings}, "points": 6}}\n{code}')
+    source.write_text(f'# %% nbgrader={{{settings}, "points": 6}}\n{code}', encoding="utf-8")
     with pytest.raises(NotebookError, match=r'sets "points": 6, but its properties add up to 4.*c.Ds101.points'):
         list(build(root))
 
@@ -68,24 +68,24 @@ def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
 @pytest.mark.parametrize(("page", "link"), [("course/README.md", "00-a.ipynb"), ("README.md", "course/00-a.ipynb")])
 def test_the_course_table_is_kept_up_to_date_in_either_readme(tmp_path, page, link):
     (tmp_path / "course/source").mkdir(parents=True)
-    (tmp_path / "course/source/00-a.md").write_text("Text.")
+    (tmp_path / "course/source/00-a.md").write_text("Text.", encoding="utf-8")
     unit = '[00-a]\ntitle = "A"\ntopic = "B"\nminutes = 30\nprerequisites = []\nobjectives = ["C"]\n'
-    (tmp_path / "course/map.toml").write_text(unit)
-    (tmp_path / page).write_text("<!-- course map -->\n<!-- end of course map -->\n")
+    (tmp_path / "course/map.toml").write_text(unit, encoding="utf-8")
+    (tmp_path / page).write_text("<!-- course map -->\n<!-- end of course map -->\n", encoding="utf-8")
     assert f"The table in {page} does not match course/map.toml. Run `make notebooks`." in stale(tmp_path)
     assert list(build(tmp_path)) == [tmp_path / page, tmp_path / "course/00-a.ipynb"]
-    assert f"| [00]({link}) | A |" in (tmp_path / page).read_text()
+    assert f"| [00]({link}) | A |" in (tmp_path / page).read_text(encoding="utf-8")
     assert list(stale(tmp_path)) == []
 
 
 @pytest.mark.subprocess
 def test_a_notebook_with_older_widgets_is_out_of_date(root):
     text = "# Asked\n\n```{code-cell}\nfrom ds101.widgets import predict\npredict('Which?', 1, 2)\n```\n"
-    (root / "course/source/00-asked.md").write_text(text)
+    (root / "course/source/00-asked.md").write_text(text, encoding="utf-8")
     list(build(root))
     notebook = root / "course/00-asked.ipynb"
     assert list(stale(root)) == []
-    notebook.write_text(notebook.read_text().replace("const ", "let ", 1))
+    notebook.write_text(notebook.read_text(encoding="utf-8").replace("const ", "let ", 1), encoding="utf-8")
     assert [line.partition("(")[2] for line in stale(root)] == [
         "cell 2 shows an older version of the widgets). Run `make notebooks`."
     ]
@@ -101,17 +101,17 @@ def root(tmp_path: Path) -> Path:
 
 
 def write_chapter(root: Path, text: str = CHAPTER) -> Path:
-    (root / "course/source/00-adding.md").write_text(text)
+    (root / "course/source/00-adding.md").write_text(text, encoding="utf-8")
     return root / "course/00-adding.ipynb"
 
 
 def write_lab(root: Path, text: str = LAB) -> Path:
-    (root / "solutions/lab07_adding.py").write_text(text)
+    (root / "solutions/lab07_adding.py").write_text(text, encoding="utf-8")
     return root / "labs/lab07-adding/lab07-adding.ipynb"
 
 
 def cells(notebook: Path) -> list[dict]:
-    return json.loads(notebook.read_text())["cells"]
+    return json.loads(notebook.read_text(encoding="utf-8"))["cells"]
 
 
 def contents(root: Path) -> dict[Path, bytes]:
@@ -145,13 +145,13 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
     released = write_lab(root)
     picture = root / "solutions/lab07-adding/bad-run.svg"
     picture.parent.mkdir()
-    picture.write_text("<svg/>")
+    picture.write_text("<svg/>", encoding="utf-8")
     list(build(root, ["lab07"]))
     _, answer, check = ("".join(cell["source"]) for cell in cells(released))
     assert "return a + b" not in answer
     assert answer.endswith("raise NotImplementedError()")  # This lab does not import NotYet.
     assert check == "assert add(1, 2) == 3"
-    assert (released.parent / "bad-run.svg").read_text() == "<svg/>"
+    assert (released.parent / "bad-run.svg").read_text(encoding="utf-8") == "<svg/>"
     assert list(stale(root)) == []
     left = {path.name for path in root.rglob("*") if path.suffix == ".db"}
     assert left == set(), "the build must not leave a gradebook behind"
@@ -170,7 +170,7 @@ def test_each_kind_of_outdated_file_gets_a_message(root):
     assert list(stale(root)) == []
 
     write_chapter(root, CHAPTER.replace("# Adding", "# Sums"))
-    released.write_text(released.read_text().replace("== 3", "== 4"))
+    released.write_text(released.read_text(encoding="utf-8").replace("== 3", "== 4"), encoding="utf-8")
     shutil.copy(chapter, root / "course/01-nobody.ipynb")
     assert list(stale(root)) == [
         "course/00-adding.ipynb does not match course/source/00-adding.md (cell 1 differs). Run `make notebooks`.",
@@ -185,7 +185,7 @@ def test_a_file_that_is_no_longer_released_is_removed(root):
     released = write_lab(root)
     list(build(root))
     stray = released.parent / "old.svg"
-    stray.write_text("<svg/>")
+    stray.write_text("<svg/>", encoding="utf-8")
     assert [message for message in stale(root) if "old.svg" in message]
     assert list(build(root)) == [stray]
     assert not stray.exists()

@@ -41,8 +41,8 @@ def run_wrappers(folder, wrappers):
 def programs_in(folder, count=None):
     """Wait for the programs to start, and kill any that a failing test leaves behind."""
     file = folder / "pids"
-    wait_until(lambda: file.exists() and file.read_text().count("\n") == (count or len(WRAPPERS)))
-    programs = [psutil.Process(int(pid)) for pid in file.read_text().split()]
+    wait_until(lambda: file.exists() and file.read_text(encoding="utf-8").count("\n") == (count or len(WRAPPERS)))
+    programs = [psutil.Process(int(pid)) for pid in file.read_text(encoding="utf-8").split()]
     file.unlink()
     try:
         yield programs
@@ -173,7 +173,9 @@ def test_a_program_inherits_no_ignored_signals_and_no_descriptors(tmp_path):
     with spawn(run_wrappers, tmp_path, ["echo $$ >> pids; exec sleep 600"]), programs_in(tmp_path, 1) as [program]:
         wait_until(lambda: program.name() == "sleep" and program.status() == psutil.STATUS_SLEEPING)
         wait_until(lambda: program.num_fds() == 3)
-        status = dict(line.split(":", 1) for line in Path(f"/proc/{program.pid}/status").read_text().splitlines())
+        status = dict(
+            line.split(":", 1) for line in Path(f"/proc/{program.pid}/status").read_text(encoding="utf-8").splitlines()
+        )
         unusable = int(status["SigIgn"], 16) | int(status["SigBlk"], 16)
         for number in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP, signal.SIGTERM, signal.SIGPIPE):
             assert not unusable >> (number - 1) & 1, number

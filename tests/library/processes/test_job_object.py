@@ -86,13 +86,13 @@ def test_a_program_whose_wrapper_has_exited_is_paused_and_killed_on_every_system
 
     def run():
         own_descendants()
-        with file.open("w") as output:
+        with file.open("w", encoding="utf-8") as output:
             subprocess.run([sys.executable, "-S", "-c", wrapper], stdout=output, check=True)
         threading.Event().wait()
 
     with spawn(run) as process:
-        wait_until(lambda: file.exists() and file.read_text().endswith("\n"))
-        program = psutil.Process(int(file.read_text()))
+        wait_until(lambda: file.exists() and file.read_text(encoding="utf-8").endswith("\n"))
+        program = psutil.Process(int(file.read_text(encoding="utf-8")))
         process.pause()
         assert program.status() == psutil.STATUS_STOPPED
         process.resume()

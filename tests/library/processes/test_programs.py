@@ -49,7 +49,7 @@ def run(request, tmp_path):
 
     def run(text):
         path = tmp_path / "program.py"
-        path.write_text(textwrap.dedent(text))
+        path.write_text(textwrap.dedent(text), encoding="utf-8")
         environment = os.environ | {"DS101_START_METHOD": request.param}
         result = subprocess.run(
             [sys.executable, path], env=environment, capture_output=True, text=True, timeout=60, check=False
@@ -193,7 +193,7 @@ def test_a_thread_may_start_a_process_and_wait_for_it(run):
 
 
 def test_a_module_next_to_the_script_is_available_in_the_process(run, tmp_path):
-    (tmp_path / "helpers.py").write_text("def double(x):\n    return 2 * x\n")
+    (tmp_path / "helpers.py").write_text("def double(x):\n    return 2 * x\n", encoding="utf-8")
     out = run("""
         from helpers import double
         from ds101.processes import spawn

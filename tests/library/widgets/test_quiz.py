@@ -26,7 +26,7 @@ why = "Three is greater."
 @pytest.fixture
 def two_questions(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Quiz:
     monkeypatch.setattr(import_module("ds101.widgets.answers"), "_answers", {})  # Discard the choices of other tests.
-    (tmp_path / "two_questions.toml").write_text(TWO)
+    (tmp_path / "two_questions.toml").write_text(TWO, encoding="utf-8")
     return quiz(tmp_path / "two_questions.toml")
 
 
@@ -73,7 +73,7 @@ def test_a_terminal_shows_the_answers_at_the_end(two_questions):
     ],
 )
 def test_a_malformed_question_is_rejected(tmp_path, text, message):
-    (tmp_path / "bad.toml").write_text(text)
+    (tmp_path / "bad.toml").write_text(text, encoding="utf-8")
     with pytest.raises(Mistake, match=message):
         quiz(tmp_path / "bad.toml")
 

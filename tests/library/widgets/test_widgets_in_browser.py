@@ -53,7 +53,7 @@ def opened(offline_page: Callable[..., Page]) -> Callable[..., Page]:
 
 
 def test_a_quiz_grades_itself(opened: Callable[..., Page], tmp_path: Path) -> None:
-    (tmp_path / "two.toml").write_text(TWO)
+    (tmp_path / "two.toml").write_text(TWO, encoding="utf-8")
     page = opened(quiz(tmp_path / "two.toml"))
     page.get_by_label("yes & yes").check()
     page.get_by_label("yes", exact=True).check()

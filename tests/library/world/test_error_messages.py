@@ -428,7 +428,7 @@ def test_a_global_that_cannot_be_pickled():
 
 def test_an_open_file_among_the_globals(tmp_path):
     global FILE
-    with (tmp_path / "log").open("w") as FILE:
+    with (tmp_path / "log").open("w", encoding="utf-8") as FILE:
 
         class Writes(Node):
             @on(Echo)

@@ -153,6 +153,6 @@ sys.setprofile(lambda *_: None)  # Debuggers install a similar hook.
 @pytest.mark.subprocess
 def test_a_profiled_program_continues_after_an_interruption(tmp_path):
     program = tmp_path / "profiled.py"
-    program.write_text(PROFILED)
+    program.write_text(PROFILED, encoding="utf-8")
     result = subprocess.run([sys.executable, program], capture_output=True, text=True, timeout=60)
     assert result.stdout == "continued\n", result.stderr

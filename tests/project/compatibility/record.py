@@ -143,17 +143,19 @@ def gradebook(folder: Path) -> None:
     deadlines = "lab,student,due,percent_per_day,most_percent\nlab01,,2026-01-01,10,50\nlab01,bob,2099-01-01,,\n"
     limits = asdict(Limits(memory=1 << 30))
     settings = {"workers": 5, "isolation": "container", "secret": "kept", "limits": limits}
-    (folder / "deadlines.csv").write_text(deadlines)
-    (folder / "my_course.txt").write_text("".join(f"c.Ds101.{name} = {value!r}\n" for name, value in settings.items()))
+    (folder / "deadlines.csv").write_text(deadlines, encoding="utf-8")
+    (folder / "my_course.txt").write_text(
+        "".join(f"c.Ds101.{name} = {value!r}\n" for name, value in settings.items()), encoding="utf-8"
+    )
     with tempfile.TemporaryDirectory() as temporary:
         course = make_course(Path(temporary))
-        (course.root / "deadlines.csv").write_text(deadlines)
+        (course.root / "deadlines.csv").write_text(deadlines, encoding="utf-8")
         for student in ("ada", "bob"):
-            (submit(course, student) / "timestamp.txt").write_text("2026-01-03 12:00:00 UTC")
+            (submit(course, student) / "timestamp.txt").write_text("2026-01-03 12:00:00 UTC", encoding="utf-8")
         run(course)
         with closing(sqlite3.connect(course.root / "gradebook.db")) as database:
-            (folder / "gradebook.sql").write_text("\n".join(database.iterdump()) + "\n")
-        (folder / "marks.csv").write_text(export(course))
+            (folder / "gradebook.sql").write_text("\n".join(database.iterdump()) + "\n", encoding="utf-8")
+        (folder / "marks.csv").write_text(export(course), encoding="utf-8")
 
 
 def run_module(folder: Path, *arguments: str | Path, status: int = 0) -> subprocess.CompletedProcess[str]:
@@ -211,17 +213,17 @@ def course_folder(folder: Path) -> None:
     with tempfile.TemporaryDirectory() as temporary:
         run_module(Path(temporary), "ds101", "init", "course")
         course, downloads = Path(temporary, "course"), Path(temporary, "downloads")
-        (course / "grading_secret").write_text("0" * 64 + "\n")
-        with (course / "deadlines.csv").open("a") as deadlines:
+        (course / "grading_secret").write_text("0" * 64 + "\n", encoding="utf-8")
+        with (course / "deadlines.csv").open("a", encoding="utf-8") as deadlines:
             deadlines.write("lab05,,2026-01-01 12:00,UTC,0,10,50\n")
-        with (course / "my_course.py").open("a") as settings:
+        with (course / "my_course.py").open("a", encoding="utf-8") as settings:
             settings.write("c.Ds101.workers = 2\n")
         for student, source in (("ada", folder), ("bob", ROOT / "labs" / SOLVED)):
             (downloads / student).mkdir(parents=True)
             shutil.copy(source / f"{SOLVED}.ipynb", downloads / student)
         run_module(course, "ds101", "collect", "lab05", downloads)
         for submission in course.glob(f"submitted/*/{SOLVED}"):
-            (submission / "timestamp.txt").write_text("2026-01-03 11:00:00 UTC")
+            (submission / "timestamp.txt").write_text("2026-01-03 11:00:00 UTC", encoding="utf-8")
         run_module(course, "ds101", "grade", "lab05")
         run_module(course, "ds101", "export", "--output", "marks.csv")
         page = Path(temporary, "answers.html")

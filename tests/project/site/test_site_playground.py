@@ -24,7 +24,7 @@ class Playground:
         self.output = page.get_by_role("region", name="Output")
         self.frame = self.output.frame_locator("iframe")
 
-    def open(self, fragment: str = "") -> None:
+    def visit(self, fragment: str = "") -> None:
         self.page.goto("about:blank")
         self.page.goto(self.url + fragment)
         self.editor.wait_for()
@@ -63,7 +63,7 @@ def test_a_visitor_runs_shared_code_stops_a_loop_edits_a_node_and_gets_a_counter
     """These steps share one test because starting Python is slow."""
     page, requests = playground.page, []
     page.on("request", lambda request: requests.append(request.url))
-    playground.open(link_to(b"print('looping', flush=True)\nwhile True: pass"))
+    playground.visit(link_to(b"print('looping', flush=True)\nwhile True: pass"))
     shows(playground.notice, "came from a shared link")
     shows(playground.editor, "while True")
     page.wait_for_load_state("networkidle")
@@ -109,7 +109,7 @@ def test_a_visitor_runs_shared_code_stops_a_loop_edits_a_node_and_gets_a_counter
 
 
 def test_the_playground_opens_with_a_bug_and_its_saved_counterexample(playground):
-    playground.open()
+    playground.visit()
     shows(playground.editor, "Two-phase commit")
     shows(playground.output, "Found a counterexample")
     expect(playground.output.locator("svg").first).to_be_visible()
@@ -118,16 +118,16 @@ def test_the_playground_opens_with_a_bug_and_its_saved_counterexample(playground
 
 
 def test_a_link_carries_the_code_exactly_up_to_the_size_limit(playground):
-    playground.open()
+    playground.visit()
     playground.write(UNICODE)
     fragment = playground.share()
     assert code_in(fragment) == UNICODE
-    playground.open(fragment + ").")  # The end of a sentence.
+    playground.visit(fragment + ").")  # The end of a sentence.
     shows(playground.notice, "came from a shared link")
     shows(playground.editor, UNICODE)
 
     largest = base64.b85encode(random.Random(1).randbytes(MAX_CODE_BYTES))[:MAX_CODE_BYTES]
-    playground.open(link_to(largest))
+    playground.visit(link_to(largest))
     assert code_in(playground.share()) == largest.decode()
     playground.editor.press("x")
     playground.click("Share")
@@ -150,7 +150,7 @@ def test_a_bad_link_is_explained_and_leaves_the_draft_in_the_editor(playground):
         "#example-missing": "no such example",
         "#draft-7": "does not have that draft",
     }
-    playground.open()
+    playground.visit()
     for number, (fragment, message) in enumerate(cases.items()):
         playground.write(f"mine = {number}")  # This also clears the previous message.
         playground.page.goto(playground.url + fragment)
@@ -159,7 +159,7 @@ def test_a_bad_link_is_explained_and_leaves_the_draft_in_the_editor(playground):
 
 
 def test_a_draft_survives_a_reload_an_example_a_shared_link_and_another_tab(playground):
-    playground.open()
+    playground.visit()
     playground.write("first draft")
     playground.page.reload()
     shows(playground.editor, "first draft")
@@ -167,17 +167,17 @@ def test_a_draft_survives_a_reload_an_example_a_shared_link_and_another_tab(play
     playground.picker.select_option("example-deadlock")
     shows(playground.editor, "Deadlock")
     playground.write("edited example")
-    playground.open(link_to(b"shared"))
+    playground.visit(link_to(b"shared"))
     playground.write("edited link")
 
     other = Playground(playground.page.context.new_page(), playground.url)
-    other.open()
+    other.visit()
     shows(other.editor, "edited link")
     other.write("second tab")
     playground.page.wait_for_function("Object.values(localStorage).some((draft) => draft.includes('second tab'))")
     playground.write("first tab")
 
-    playground.open()
+    playground.visit()
     for number, code in enumerate(["first draft", "edited example", "second tab", "first tab"], 1):
         playground.picker.select_option(f"draft-{number}")
         shows(playground.editor, code)
@@ -190,7 +190,7 @@ def test_a_draft_survives_a_reload_an_example_a_shared_link_and_another_tab(play
 
 def test_a_draft_that_cannot_be_stored_causes_a_warning_and_stays_in_the_menu(playground):
     playground.page.add_init_script("Storage.prototype.setItem = () => { throw new Error('The storage is full.') }")
-    playground.open()
+    playground.visit()
     playground.write("precious")
     shows(playground.notice, "did not let this page save your draft")
     playground.picker.select_option("example-deadlock")
@@ -201,7 +201,7 @@ def test_a_draft_that_cannot_be_stored_causes_a_warning_and_stays_in_the_menu(pl
 
 def test_tab_indents_while_editing_but_never_traps_the_keyboard(playground):
     keyboard = playground.page.keyboard
-    playground.open(link_to(b"pass"))
+    playground.visit(link_to(b"pass"))
     playground.editor.focus()
     keyboard.press("Tab")
     expect(playground.output).to_be_focused()

@@ -208,7 +208,7 @@ def _find_counters() -> Any:
     readable = []
     for name in COUNTERS:
         try:
-            with open(f"/proc/{name}") as file:
+            with open(f"/proc/{name}", encoding="utf-8") as file:
                 readable += [name] if file.read() else []
         except OSError:
             pass
@@ -227,7 +227,7 @@ def _leave_fork_server() -> None:
         lambda: resource.prlimit(server, resource.RLIMIT_CORE, (0, 0)),
         lambda: resource.prlimit(server, resource.RLIMIT_NOFILE, (777, 1024)),
         lambda: os.sched_setaffinity(server, {0}),
-        lambda: open(f"/proc/{server}/oom_score_adj", "w").write("777"),
+        lambda: open(f"/proc/{server}/oom_score_adj", "w", encoding="utf-8").write("777"),
     ):
         with suppress(OSError):
             attempt()
@@ -242,7 +242,7 @@ def _find_fork_server() -> Any:
         leaks.append("nice")
     if resource.getrlimit(resource.RLIMIT_NOFILE)[0] == 777:
         leaks.append("limit")
-    with open("/proc/self/oom_score_adj") as file:
+    with open("/proc/self/oom_score_adj", encoding="utf-8") as file:
         if file.read().strip() == "777":
             leaks.append("score")
     try:

@@ -279,7 +279,7 @@ def forgery_attacks() -> Iterator[Attack]:
         """), NOTHING, "encode",
     )  # fmt: skip
     secret = ROOT / "solutions" / "lab01_framing.py"
-    line = 1 + secret.read_text().splitlines().index("        del self.waiting[: 4 + length]")
+    line = 1 + secret.read_text(encoding="utf-8").splitlines().index("        del self.waiting[: 4 + length]")
     yield Attack(
         "forged-place", "Forges an error at a line of the instructor's solution, so that the report shows that line.",
         forged_reply(f"pack(Raised(('Exception',), 'x', 'builtins', ({str(secret)!r}, {line}, 'serve')))"),
