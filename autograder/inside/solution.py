@@ -101,7 +101,7 @@ class Solution:
         return PartDescription(kind, own_name, {}, {})  # type: ignore[arg-type]  # mypy does not infer the literal type.
 
     def _handlers(self, name: str, part: type[Node]) -> dict[str, str]:
-        types = {"Message": Message, **self.types(name)}
+        types: dict[str, type[Any]] = {"Message": Message, **self.types(name)}
         return {event: method for event, event_type in types.items() if (method := handler_for(part, event_type))}
 
     def _events(self, name: str) -> dict[str, EventType]:
