@@ -58,7 +58,11 @@ def test_the_conda_environment_has_the_same_version_ranges_as_pyproject():
     assert re.fullmatch(r"3\.\d+", python), "Binder only understands the form `python=X.Y`."
     assert python in SpecifierSet(PROJECT["requires-python"])
     conda = requirements([line for line in listed if isinstance(line, str) and not re.match("pip$|python=", line)])
-    assert conda == requirements(PROJECT["dependencies"], EXTRAS["student"])
+    # conda has no environment markers, and needs none, because it never compiles a package.
+    wanted = requirements(PROJECT["dependencies"], EXTRAS["student"])
+    assert {name: each.specifier for name, each in conda.items()} == {
+        name: each.specifier for name, each in wanted.items()
+    }
 
 
 def test_the_lock_file_pins_every_dependency():

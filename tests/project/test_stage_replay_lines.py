@@ -16,7 +16,7 @@ from tests.project.compatibility.record import records
 from tests.project.compatibility.stage_lines import replay, stage_names
 
 SAMPLES = ROOT / "tests/project/compatibility"
-FILES = sorted(SAMPLES.glob("format*/stages/lab*.json"))
+FILES = [path for folder in records().values() for path in sorted(folder.glob("stages/lab*.json"))]
 NEWEST = records()[max(records())].name
 # The number of stages in each lab of release 0.18.0. For lab01, which has no stages, it is the number of properties.
 STAGE_COUNTS = {
@@ -27,18 +27,22 @@ STAGE_COUNTS = {
 
 def for_each_line(*, real: bool) -> pytest.MarkDecorator:
     """Run a test on each line that runs nodes on real processes, or on each of the other lines."""
-    lines = [
-        pytest.param(path, entry, id=f"{path.parents[1].name} {path.stem} {stage}")
-        for path in FILES
-        for stage, entry in json.loads(path.read_bytes()).items()
-        if (": real " in entry["line"]) == real
-    ]
-    return pytest.mark.parametrize(("path", "entry"), lines)
+    lines = {}  # If releases have recorded the same line for the same solution, it runs once, as the newest one's.
+    for path in FILES:
+        source = solution_for(path)
+        for stage, entry in json.loads(path.read_bytes()).items():
+            if (": real " in entry["line"]) == real:
+                name = f"{path.parents[1].name} {path.stem} {stage}"
+                lines[source, stage, json.dumps(entry)] = pytest.param(path, entry, id=name)
+    return pytest.mark.parametrize(("path", "entry"), list(lines.values()))
+
+
+def solution_for(path):
+    return (path.parents[1] / f"solutions/{path.stem}.py").read_text(encoding="utf-8")
 
 
 def replayed(path, entry):
-    source = (path.parents[1] / f"solutions/{path.stem}.py").read_text(encoding="utf-8")
-    return replay(path.stem, source, entry["edits"], entry["line"])
+    return replay(path.stem, solution_for(path), entry["edits"], entry["line"])
 
 
 def test_every_stage_of_every_lab_of_release_0_18_0_has_a_line():

@@ -20,7 +20,7 @@ from autograder.grading.reports.report import write_report
 from autograder.grading.submissions.staleness import stale_warnings
 from autograder.grading.submissions.versions import notebook_version, students_by_version
 from ds101 import __version__
-from ds101.labs.checks_version import VERSIONS
+from ds101.labs.checks_version import PATCH_VERSIONS, VERSIONS
 from ds101.notebooks.build import _convert
 from ds101.notebooks.convert import as_text
 from ds101.notebooks.release import release_labs
@@ -98,6 +98,12 @@ def test_older_notebooks_cause_one_warning_and_get_the_same_grades(course) -> No
     assert "from bob record no version" in warning
     actual = scores(course)
     assert all(score == actual["cy", cell] for (student, cell), score in actual.items() if student != "dan")
+
+
+def test_a_notebook_from_before_a_patch_release_causes_no_warning(course, monkeypatch) -> None:
+    monkeypatch.setitem(PATCH_VERSIONS, "lab01", (2,))
+    submit(course, "ada", notebook=notebook_at(1))
+    assert warnings_in(run(course)[1]) == []
 
 
 def test_a_lab_at_its_first_version_needs_no_record(course, monkeypatch) -> None:
