@@ -83,7 +83,7 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
         watchdog.remove(self)
         # If the handler returned at that very moment, the exception must not hit later code.
         if self._has_raised and not IN_BROWSER:
-            _cancel_pending_exception(self.thread)
+            cancel_pending_exception(self.thread)
 
     def poll_above(self, base: FrameType, frame: FrameType | None) -> None:
         """Inspect the calls that `base` has made, without a `with` block."""
@@ -102,7 +102,7 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
             when = self._kind.when.format(timeout=self._initial_timeout)
             message = f"{call.f_code.co_name} had not returned {when}, so it is probably stuck in an infinite loop"
             self._polls, self._timeout, self._has_raised = 0, self._again, True
-            _raise_in(self.thread, type(self._kind.__name__, (self._kind,), {"message": message}))
+            raise_in(self.thread, type(self._kind.__name__, (self._kind,), {"message": message}))
         return True
 
 
@@ -158,7 +158,7 @@ if hasattr(os, "register_at_fork"):  # A forked child has no watchdog thread, so
     os.register_at_fork(after_in_child=watchdog.__init__)  # type: ignore[misc]
 
 
-def _raise_in(thread: int, kind: type[BaseException]) -> None:
+def raise_in(thread: int, kind: type[BaseException]) -> None:
     """Raise an exception in a thread at its next instruction, replacing any exception that is still pending."""
     if IN_BROWSER:  # The caller is a signal handler, so the exception propagates into the interrupted code.
         raise kind
@@ -169,14 +169,14 @@ class _Canceled(BaseException):
     """An exception that replaces a pending one and is caught immediately."""
 
 
-def _cancel_pending_exception(this_thread: int) -> None:
+def cancel_pending_exception(this_thread: int) -> None:
     """Cancel the asynchronous exception that is pending on the current thread, if there is one.
 
     The C API can also clear the exception directly. But CPython 3.11 then keeps checking for it before every call, and
     under a debugger or profiler it never gets past the first call.
     """
     with suppress(_Canceled):
-        _raise_in(this_thread, _Canceled)
+        raise_in(this_thread, _Canceled)
         while True:
             pass
 

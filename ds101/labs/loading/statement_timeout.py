@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import contextvars
-import ctypes
 import signal
 import threading
 import time
 from collections.abc import Callable
+
+from ds101.world.watchdog import cancel_pending_exception, raise_in
 
 STATEMENT_TIMEOUT = 20.0  # seconds
 POLL_INTERVAL = 0.1  # seconds; on Windows, Ctrl-C takes effect only between two waits for a thread
@@ -72,9 +73,10 @@ def _run_in_thread(statement: Callable[[], None]) -> bool:
                 return False
     finally:
         if not finished.is_set():  # The thread raises this exception as soon as it runs Python code again.
-            identifier = ctypes.c_ulong(thread.ident or 0)
-            ctypes.pythonapi.PyThreadState_SetAsyncExc(identifier, ctypes.py_object(KeyboardInterrupt))
-            finished.wait(CLEANUP_TIME)
+            raise_in(thread.ident or 0, KeyboardInterrupt)
+            if not finished.wait(CLEANUP_TIME):
+                # Until some thread takes such an exception, CPython 3.11 hangs in any call that the debugger traces.
+                cancel_pending_exception(threading.get_ident())
     if errors:
         raise errors[0]
     return True
