@@ -8,11 +8,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ds101.errors import Timeout, Unreachable
 from ds101.history import requests_in as requests_in
-from ds101.world import World
+
+if TYPE_CHECKING:  # Every sandbox imports this module, and none of them needs a world.
+    from ds101.world import World
 
 NEXT = 0  # Stands for the client's next number, or for a retry if its last request is still unanswered.
 AGAIN = -1  # Stands for a retry of the client's last request.
