@@ -69,6 +69,7 @@ class Mistake(Ds101Error, TypeError):
 
     Attributes:
         subject: The name of the message or timer type that has no handler or is defined twice, if there is one.
+            It is `UNCOPYABLE` if a node tried to keep a value that cannot be copied.
         is_located: Whether the message shows the user's line between the problem and the remedy.
     """
 

@@ -16,7 +16,7 @@ from ds101.model.known_names import unknown_name
 from ds101.verdict import Verdict
 
 LIMITS = {"states": 200_000, "seconds": 30, "memory": 500_000_000}  # `MODEL` can lower these, but not raise them.
-PROPERTIES = ("invariants", "eventually", "goals")
+PROPERTIES = ("invariants", "eventually", "eventually_always", "goals")
 USAGE = """Define MODEL as a dict of arguments for ds101.explore, with the nodes and at least one property. For example:
 
 def one_leader(view):

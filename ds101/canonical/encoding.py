@@ -104,6 +104,10 @@ class Codec:
         set_history = self.set_history if self._perturbs_sets else None
         return Encoder(self._references, self.keeps_order, set_history).encode(value)
 
+    def encode_in_order(self, value: Any) -> CanonicalValue:
+        """Return a form that `decode` turns into a value whose dicts have this one's order. It is not canonical."""
+        return Encoder(self._references, keeps_order=True).encode(value)
+
     def decode(self, form: CanonicalValue, perturbed: bool = False, reordering: Reordering | None = None) -> Any:
         """Build a fresh value from its canonical form.
 

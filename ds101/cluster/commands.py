@@ -19,6 +19,7 @@ from ds101.errors import Mistake
 from ds101.model.code_transfer import dump, load
 from ds101.model.messages import TypeRegistry
 from ds101.model.node import Node, attributes_to_copy, start_node
+from ds101.model.stable_text import stable_repr
 from ds101.world.clock import Clock
 from ds101.world.faults import CrashPoint, Fault
 from ds101.world.network import Network
@@ -31,6 +32,7 @@ class CommandTarget(Protocol):
 
     id: str
     node: Node
+    sentinels: list[tuple[Any, str]]
     types: TypeRegistry
     channel: Channel
     recorder: NodeRecorder
@@ -112,6 +114,9 @@ class Commands:
 
     def _do_state(self, number: int) -> None:
         try:
-            self._answer(number, dump(attributes_to_copy(self._process.node)))
+            # The owner substitutes its own constants, so that it can compare them by identity. One that this node has
+            # changed must be copied instead, and an unrelated object takes its place in the list.
+            unchanged = [obj if stable_repr(obj) == text else object() for obj, text in self._process.sentinels]
+            self._answer(number, dump(attributes_to_copy(self._process.node), sentinels=unchanged))
         except Mistake as mistake:
             self._process.channel.send("node_error", number, str(mistake))

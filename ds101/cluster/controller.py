@@ -93,7 +93,8 @@ class ClusterController(ClusterState):
         return self.members.by_id[node].state
 
     def snapshot(self, node: str) -> dict[str, Any]:
-        attributes: dict[str, Any] = load(self.thread.run(self.members.ask(self.members.by_id[node], "state")))
+        data = self.thread.run(self.members.ask(self.members.by_id[node], "state"))
+        attributes: dict[str, Any] = load(data, self.sentinels)
         return attributes
 
     def trace(self) -> Trace:

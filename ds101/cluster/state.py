@@ -16,10 +16,10 @@ from ds101.cluster.node_process import NodeProcess
 from ds101.cluster.outbound import Address
 from ds101.cluster.trace_collector import TraceCollector
 from ds101.cluster.watched_process import WatchedNodeProcess
-from ds101.model.code_transfer import dump
+from ds101.model.code_transfer import dump, walk
 from ds101.model.messages import TypeRegistry
 from ds101.model.node import Node
-from ds101.model.type_discovery import discover_types
+from ds101.model.type_discovery import constant_sentinels, discover_types
 from ds101.trace import Event
 from ds101.world.faults import Drop, Fault
 from ds101.world.state_changes import Names
@@ -43,7 +43,8 @@ class ClusterState(RealTimeWaits):
         self.classes, self.seed, self.first_port = dict(classes), seed, first_port
         self.nodes = tuple(classes)
         self.types: TypeRegistry = discover_types(*classes.values())
-        self.pickled_classes = {cls: dump((cls, self.types)) for cls in dict.fromkeys(classes.values())}
+        self.sentinels = constant_sentinels(walk(list(classes.values())))
+        self.pickled_classes = {cls: dump((cls, self.types, self.sentinels)) for cls in dict.fromkeys(classes.values())}
         self.types_of_nodes = set(self.types.values())  # the types that every node process knows
         self.added_types: list[bytes] = []  # the pickles of those that are not in `pickled_classes`
         self.collector = TraceCollector(trace_limit)

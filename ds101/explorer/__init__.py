@@ -35,6 +35,8 @@ To learn how it works, read space.py, transitions.py, components.py and search.p
 - predicates.py                 memoized invariants, goals and prunes
 - search.py, random_walk.py     breadth-first search, and random walks that bound its depth
 - liveness.py                   the search for fair runs that violate a liveness property
+- resending.py                  a bound on equal messages in flight, for a protocol that resends without end
+- growth.py                     the attribute or message that kept a search from ending
 - limits.py                     resource limits, and the progress line of a long search
 - space.py                      the state space, with each state packed into an int
 - duplicating_network_space.py  the state space for the "set" network
@@ -50,6 +52,7 @@ To learn how it works, read space.py, transitions.py, components.py and search.p
 - recording_context.py          the context that records the effects of a handler
 - timer_order.py                the order in which a node's timers can fire
 - scripted_random.py            random draws as branches of the search
+- sampled_numbers.py            the node's clock, and draws with too many outcomes to try
 - name_audit.py                 detection of names in invariants that match nothing
 - probes/                       detection of nondeterministic handlers
 - symmetry.py, permutation.py   symmetry reduction

@@ -43,11 +43,11 @@ class Activity:
     Attributes:
         actions: The actions of the steps that were taken.
         exceeded: The budgets that were too small for a step that was otherwise possible.
-        has_reply: Whether a client received the reply to a call.
+        answered: The types of the requests to which a client received a reply.
         resent: The bits of the messages that some run sent more than once.
     """
 
     actions: set[Action] = field(default_factory=set)
     exceeded: set[str] = field(default_factory=set)
-    has_reply: bool = False
+    answered: set[str] = field(default_factory=set)
     resent: int = 0

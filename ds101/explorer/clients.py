@@ -80,6 +80,11 @@ class Client:
             self._calls[local] = self._validate_call(self._step(state.ended, state.done[: state.ended]))
         return self._calls[local]
 
+    def request_types(self, *, planned: bool) -> set[str]:
+        """Return the types of the requests that the client has reached, or with `planned`, of all those in its list."""
+        calls = self._steps if planned and not self._is_adaptive else self._calls.values()
+        return {type(call.request).__name__ for call in calls if call is not None}
+
     def call_after(self, done: Sequence[ClientOperation]) -> Call | None:
         """Return the call that follows these operations, which must be the client's complete record so far."""
         return self._validate_call(self._step(len(done), done))

@@ -210,5 +210,5 @@ class ClientComponent(Component):
     def reactions(self, local: int, envelope: int, kind: StepKind = "answer", *costs: str) -> Iterator[Move]:
         after = self.client.answered(local, self.space.messages.envelopes[envelope])
         if after is not None:
-            self.space.activity.has_reply = True
+            self.space.activity.answered.add(self.client.request(local).type)
             yield self.move(Step("answer", self.position, envelope), local, after, (), *costs)

@@ -182,8 +182,9 @@ class DeliverOnceSpace(Space):
         moves = component.on_message(local, envelope)
         for move in moves:
             yield move, rest
-        if not moves and not self.queues.keeps_no_op_messages:
-            kind: Any = "deliver" if component.position < len(self.nodes) else "answer"
+        kind: Any = "deliver" if component.position < len(self.nodes) else "answer"
+        must_leave = not self.queues.keeps_no_op_messages or (kind == "answer" and self.features.late_replies)
+        if must_leave and not moves:
             yield component.move(Step(kind, component.position, envelope), local, local, ()), rest
         if self.budgets.allows("drops"):
             yield component.move(Step("lose", component.position, envelope), local, local, (), "drops"), rest

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from copy import copy
 from dataclasses import fields
+from functools import partial
 from typing import Any
 
 from ds101.errors import CrashKind
 from ds101.explorer.budgets import Budgets
 from ds101.explorer.evidence import Evidence, evidence_of
+from ds101.explorer.growth import describe_growth
 from ds101.explorer.initial_states import initial_runs
 from ds101.explorer.limits import Limits, state_limit_reason
 from ds101.explorer.liveness import Lasso, Liveness
 from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
 from ds101.explorer.random_walk import Walk, run_random_walks
-from ds101.explorer.result import Exploration, Violation, Witness
+from ds101.explorer.resending import BOUNDS, ENDLESS, STATES_BEFORE_BOUND, ResendMonitor
+from ds101.explorer.result import Exploration, LivenessKind, Violation, Witness
 from ds101.explorer.schedule import LOOP, PathStep, format_schedule
 from ds101.explorer.search import Failure, Predicates, Search
 from ds101.explorer.search_config import SearchConfig
@@ -23,10 +27,11 @@ from ds101.explorer.symmetry import Symmetry, group_of
 from ds101.explorer.symmetry_check import HandlerCheck
 from ds101.explorer.trace_builder import describe_loop
 from ds101.explorer.view import StateReader
-from ds101.text import counted
+from ds101.text import counted, join_names
 from ds101.verdict import Verdict
 
 STATES_BEFORE_WALKS = 5_000  # Most small models have fewer states than this, and need no random walks.
+LIVENESS: tuple[LivenessKind, ...] = ("eventually", "eventually_always")
 
 
 class SearchDriver:
@@ -43,6 +48,9 @@ class SearchDriver:
         symmetry: Any,
     ) -> None:
         self.config, self.limits, self.schedule = config, limits, schedule
+        self._with_features = partial(
+            SearchDriver, config, budgets, schedule=schedule, properties=properties, symmetry=symmetry
+        )
         self.space = config.space(budgets, features, schedule or "")
         reader = self.reader = StateReader(self.space)
         memoized = {
@@ -50,7 +58,8 @@ class SearchDriver:
             for kind, functions in properties.items()
         }
         self.predicates = Predicates(memoized["invariants"], memoized["goals"], memoized["prunes"])
-        self.eventually = memoized["eventually"]
+        self.liveness = [(kind, predicate) for kind in LIVENESS for predicate in memoized.get(kind, ())]
+        self._true_at_start = ""  # The title of an `eventually` property that left nothing to check.
         self.symmetry = self._symmetry(symmetry) if symmetry else None
         self.initial_states = self._initial_states()
         self.search = Search(self.space, self.predicates, list(self.initial_states), self.symmetry)
@@ -74,18 +83,69 @@ class SearchDriver:
         return {run[-1][2] if run else self.space.blank(): format_schedule(self.space, run) for run in runs}
 
     def run(self) -> Exploration:
+        """Search, and continue with a bound on resending if the states turn out to be endless without one."""
+        self.search.monitor = self._monitor()
+        result = self._conclude(self._search_with_walks())
+        if result.violation is not None or self.search.stopped != ENDLESS:
+            return result
+        bounded, is_complete = self._search_with_bound()
+        if is_complete and not bounded.missed:
+            return bounded
+        # A shorter counterexample or a goal may lie beyond the bound, so the search without one gets its full turn.
+        self.search.monitor = None
+        self.search.resume(self.limits, self.limits.states, None)
+        if self.search.broken is not None:
+            return self._conclude(None)
+        return bounded
+
+    def _monitor(self) -> ResendMonitor | None:
+        """Return an observer for a search or a liveness check, if a bound on resending could help it to end."""
+        space = self.space
+        if self.config.network == "set" or space.features.max_copies or self.limits.depth is not None:
+            return None
+        has_only_goals = self.predicates.goals and not (self.predicates.invariants or self.liveness)
+        # A lab's score must not depend on a second search, and goals alone need no complete search.
+        if has_only_goals or not space.determinism.is_strict:
+            return None
+        return ResendMonitor(space, self.limits.states)
+
+    def _search_with_walks(self) -> Walk | None:
         """Search briefly, try random walks, and then resume the search, no deeper than any violation on a walk."""
         search, limits = self.search, self.limits
         search.resume(limits, min(limits.states, STATES_BEFORE_WALKS), limits.depth)
         walk = None
         if not search.is_done and len(search.seen) < limits.states:
             walk = run_random_walks(self.space, self.predicates, list(self.initial_states), limits, limits.depth)
+            if walk is not None:
+                search.monitor = None
             search.resume(limits, limits.states, limits.depth if walk is None else _steps_of(walk))
         elif search.is_at_state_limit:
             search.stopped = state_limit_reason(limits.states)  # Report the limit that the caller set.
         if search.has_found_all:
             search.stopped = ""  # The search needed only a witness for each goal, so no limit matters.
-        if search.broken is None and walk is not None:
+        return walk
+
+    def _search_with_bound(self) -> tuple[Exploration, bool]:
+        """Return the result for the largest affordable bound, and whether that search covered all of its states."""
+        limits = self.limits
+        best = None
+        for bound in BOUNDS:
+            # Messages that have no effect must be able to leave the network, or they would hold the timers forever.
+            features = self.space.features._replace(idle=True, late_replies=True, max_copies=bound)
+            driver = self._with_features(features=features, limits=limits)
+            result = driver.run()
+            is_complete = driver.search.is_done and not (driver.search.stopped or driver.search.broken)
+            if best is None or is_complete or result.violation is not None:
+                best = result, is_complete
+            if not is_complete or result.violation is not None or 2 * result.states > STATES_BEFORE_BOUND:
+                break
+            limits = copy(limits)  # The copy has the same deadline.
+            limits.states = min(limits.states, STATES_BEFORE_BOUND)
+        assert best is not None
+        return best
+
+    def _conclude(self, walk: Walk | None) -> Exploration:
+        if self.search.broken is None and walk is not None:
             broken, initial, path = walk
             return self._result(self._violation(broken, initial, path, shortest=False))
         return self._result(self._safety_violation() or self._liveness_violation())
@@ -95,29 +155,36 @@ class SearchDriver:
         if broken is None:
             return None
         path = self.search.path_to(broken.state)
-        return self._violation(broken, path[0], path[1:], shortest=True)
+        return self._violation(broken, path[0], path[1:], shortest=not self.space.features.max_copies)
 
     def _liveness_violation(self) -> Violation | None:
-        """Return a fair run in which one of the `eventually` predicates never becomes true, if there is one."""
-        for predicate in self.eventually:
-            liveness = Liveness(self.space, predicate, self.initial_states)
-            lasso = liveness.run(self.limits)
+        """Return a fair run that violates one of the liveness properties, if there is one."""
+        for kind, predicate in self.liveness:
+            liveness = Liveness(self.space, predicate, self.initial_states, kind == "eventually_always")
+            if not liveness.before:
+                self._true_at_start = self._true_at_start or predicate.title
+            lasso = liveness.run(self.limits, self._monitor())
             self.search.stopped = self.search.stopped or liveness.stopped
             if lasso is not None:
-                return self._lasso_violation(predicate, lasso)
+                return self._lasso_violation(kind, predicate, lasso)
         return None
 
-    def _lasso_violation(self, predicate: MemoizedPredicate, lasso: Lasso) -> Violation:
+    def _lasso_violation(self, kind: LivenessKind, predicate: MemoizedPredicate, lasso: Lasso) -> Violation:
         initial, path, loop = lasso
         marked = [*path, (loop[0][0], LOOP, loop[0][0]), *loop] if loop else path
         schedule = f"{self.initial_states[initial]} {format_schedule(self.space, marked)}".strip()
         witness = self.config.build_witness(predicate.name, predicate.sentence, schedule)
+        predicate.confirm(witness.view, False)
         ending = describe_loop(witness.trace) if loop else "The run ends"
+        if kind == "eventually":
+            problem = "never becomes true"
+        else:
+            problem = "is false after each repetition" if loop else "is false at the end"
         return Violation(
             **{field.name: getattr(witness, field.name) for field in fields(Witness)},
-            why=f"{ending}, and this property never becomes true: {predicate.title}",
-            kind="eventually",
-            shortest=not loop,
+            why=f"{ending}, and this property {problem}: {predicate.title}",
+            kind=kind,
+            shortest=not (loop or self.space.features.max_copies),
             hint=predicate.hint,
         )
 
@@ -126,6 +193,8 @@ class SearchDriver:
         predicate = broken.predicate
         name, statement = (predicate.name, predicate.sentence) if predicate else ("no node fails", "No node fails.")
         witness = self.config.build_witness(name, statement, schedule)
+        if predicate is not None:
+            predicate.confirm(witness.view, False)
         kind, why = self._describe(broken)
         return Violation(
             witness.name,
@@ -174,16 +243,19 @@ class SearchDriver:
                 witnesses[goal.name] = self.config.build_witness(
                     goal.name, goal.sentence, self._schedule(path[0], path[1:])
                 )
+                goal.confirm(witnesses[goal.name].view, True)
         return witnesses
 
     def _result(self, violation: Violation | None) -> Exploration:
         search = self.search
         missed = tuple(goal.name for goal in self.predicates.goals if goal.name not in search.reached)
         reason = "" if violation else self._inconclusive_reason()
+        if missed and self.space.features.max_copies and not (violation or reason):
+            reason = f"no run within the bound on resending reaches {join_names(missed, 'or')}"
         exhausted = not (search.level or reason)
         if violation is None and exhausted:
             self.reader.audit.finish()
-        evidence = evidence_of(self.space, self.reader.audit.queried_types)
+        evidence = evidence_of(self.space, self.reader.audit.queried_types, exhausted)
         if violation is not None or (missed and not reason):
             verdict = Verdict.BROKEN
         else:
@@ -219,12 +291,25 @@ class SearchDriver:
         for goal in self.predicates.goals:
             if goal.was_inconclusive and goal.name not in self.search.reached:
                 return f'the goal "{goal.title}" was inconclusive in some states'
-        return self.search.stopped
+        return ". ".join(filter(None, (self.search.stopped, self._growth())))
+
+    def _growth(self) -> str:
+        """Return a sentence about what keeps growing, if a limit other than the depth has stopped the search."""
+        search = self.search
+        is_at_depth_limit = self.limits.depth is not None and search.depth >= self.limits.depth
+        if search.stopped in ("", ENDLESS) or is_at_depth_limit or not self.space.determinism.is_strict:
+            return ""
+        return describe_growth(self.space, search.level, search.path_to)
 
     def _why_nothing_was_tested(self, evidence: Evidence) -> str:
         """Return the reason that the absence of a counterexample proves nothing, or an empty string."""
-        if self.search.has_found_all and not self.eventually:
+        if self.search.has_found_all and not self.liveness:
             return ""  # The witnesses of the goals are the evidence.
+        if self._true_at_start:
+            return (
+                f'"{self._true_at_start}" is already true in the initial state, so eventually= has nothing to check. '
+                "To check that it is true at the end of every run, pass it as eventually_always="
+            )
         if self.search.pruned >= len(self.search.seen):
             return "every state was pruned, so the search took no step"
         if self.space.features.history and not evidence.called:

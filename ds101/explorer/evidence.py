@@ -38,6 +38,9 @@ class Evidence:
         completed: Whether a client received a reply.
         merged_repeats: The message types for which `View.sent` showed a predicate only one copy of a message that was
             sent more than once.
+        unanswered: The types of request that received no reply in any run.
+        max_copies: The number of equal messages in flight at which timers had to wait, if the search needed that bound
+            because the nodes can resend without end.
     """
 
     limiting_budgets: Mapping[str, int] = field(default_factory=dict)
@@ -48,12 +51,16 @@ class Evidence:
     called: bool = False
     completed: bool = False
     merged_repeats: tuple[str, ...] = ()
+    unanswered: tuple[str, ...] = ()
+    max_copies: int | None = None
 
     def __str__(self) -> str:
         clauses = []
         if self.limiting_budgets:
             budgets = [f"{name}={value}" for name, value in self.limiting_budgets.items()]
             clauses.append(f"{join_names(budgets)} cut runs short")
+        if self.max_copies is not None:
+            clauses.append(f"resending was bounded at {self.max_copies} equal messages in flight")
         if self.unused_handlers:
             clauses.append(f"{_abridged(self.unused_handlers)} never ran")
         elif self.used_handlers:
@@ -68,6 +75,9 @@ class Evidence:
         """Return the reason that the search tested nothing, or an empty string if it tested something."""
         if self.called and not self.completed:
             return "the clients called, but no call completed. Reply to each request, or send it from a node instead"
+        if self.unanswered:
+            requests = join_names(self.unanswered, "or")
+            return f"no {requests} request completed in any run. Reply to each request, or send it from a node instead"
         if self.unused_handlers and not self.used_handlers:
             return "no handler ran. Pass clients=, or send a message or set a timer in start"
         if self.missing_faults and not self.faults:
@@ -86,23 +96,24 @@ def _abridged(handlers: Sequence[str]) -> str:
     return f"{', '.join(handlers[:MAX_LISTED_HANDLERS])} and {others} other handlers"
 
 
-def record_start(space: Space, run: Sequence[PathStep]) -> None:
-    """Record the handlers and replies of the run that leads to the state at which the search starts."""
-    activity = space.activity
-    activity.actions = {Action.of(step) for _, step, _ in run}
-    # A reply that comes after the timeout is also an "answer" step, but it leaves the client unchanged.
-    activity.has_reply = any(
-        step.kind == "answer" and space.unpack(before)[step.position] != space.unpack(after)[step.position]
-        for before, step, after in run
-    )
+def record_start(space: Space, source: Space, run: Sequence[PathStep]) -> None:
+    """Record the handlers and replies of the run in `source` that leads to the state at which the search starts."""
+    space.activity.actions = {Action.of(step) for _, step, _ in run}
+    for before, step, after in run:
+        local = source.unpack(before)[step.position]
+        # A reply that comes after the timeout is also an "answer" step, but it leaves the client unchanged.
+        if step.kind == "answer" and local != source.unpack(after)[step.position]:
+            client = source.clients[step.position - len(source.nodes)]
+            space.activity.answered.add(client.request(local).type)
 
 
-def evidence_of(space: Space, queried_types: Collection[str | None]) -> Evidence:
+def evidence_of(space: Space, queried_types: Collection[str | None], is_complete: bool) -> Evidence:
     """Return the evidence of a finished search.
 
     Args:
         space: The state space that was searched.
         queried_types: The message types that predicates passed to `View.sent`, where None stands for every type.
+        is_complete: Whether the search visited every state. If not, any request might still have been answered.
     """
     used = _used_handlers(space)
     declared = [name for name in FAULTS if space.budgets.allows(name)]
@@ -114,9 +125,20 @@ def evidence_of(space: Space, queried_types: Collection[str | None]) -> Evidence
         faults=tuple(name for name in declared if name in occurred),
         missing_faults=tuple(name for name in declared if name not in occurred),
         called=any(client.call(0) is not None for client in space.clients),
-        completed=space.activity.has_reply,
+        completed=bool(space.activity.answered),
         merged_repeats=_merged_repeats(space, queried_types),
+        unanswered=_unanswered(space) if is_complete else (),
+        max_copies=space.features.max_copies,
     )
+
+
+def _unanswered(space: Space) -> tuple[str, ...]:
+    # A call without a reply blocks the client's later calls, so those are named only if there is no better cause.
+    for planned in (False, True):
+        requests = {name for client in space.clients for name in client.request_types(planned=planned)}
+        if unanswered := requests - space.activity.answered:
+            return tuple(sorted(unanswered))
+    return ()
 
 
 def _all_handlers(space: Space) -> set[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext, redirect_stdout
-from dataclasses import replace
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 import cloudpickle
@@ -17,7 +17,7 @@ import msgspec
 
 from ds101.canonical import CanonicalValue, Codec
 from ds101.canonical.set_history import Reordering
-from ds101.errors import Crash, HandlerTimeout, Mistake
+from ds101.errors import HandlerTimeout, Mistake
 from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.explorer.message_table import MessageTable
 from ds101.explorer.recording_context import (
@@ -25,52 +25,26 @@ from ds101.explorer.recording_context import (
     ClockOrDrawError,
     NondeterminismError,
     RecordingContext,
+    Run,
     ScriptedRandom,
 )
-from ds101.model.crashes import crash_of, describe_crash, with_location
+from ds101.explorer.sampled_numbers import widen_timers
+from ds101.model.crashes import with_location
 from ds101.model.messages import TypeRegistry, decode_body
 from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_for, new_node, start_node
 from ds101.model.pickler import dumps
 from ds101.model.source_location import user_frames
-from ds101.model.stable_text import without_addresses
 from ds101.model.state import sets_within
 from ds101.world.effects import TimerKey
 from ds101.world.handler_run import current_handler
 from ds101.world.step_observer import run_observed, step_observer
 from ds101.world.watchdog import OutOfTime
 
+__all__ = ["START", "Branch", "Event", "HandlerRunner", "Run", "StoredValues"]
+
 START: Literal["start"] = "start"
 Event = int | TimerKey | Literal["start"]  # A message id, a timer, or a start or restart.
 StoredValues = tuple[tuple[str, CanonicalValue], ...]  # The keys and values in a node's storage, sorted by key.
-
-
-class Run(NamedTuple):
-    """One run of a handler: its recorded effects (`context`), the resulting attributes, and any exception raised."""
-
-    scene: RecordingContext  # Read this as `context`. The constructor keeps the name from earlier releases.
-    attributes: CanonicalValue
-    raised: BaseException | None
-
-    @property
-    def crash(self) -> Crash | None:
-        """The facts about the exception that crashed the node, if there was one."""
-        if self.raised is None:
-            return None
-        crash = crash_of(self.context.id, self.raised)
-        return replace(crash, message=without_addresses(crash.message))
-
-    @property
-    def error(self) -> str:
-        """A description of the exception that crashed the node, or an empty string."""
-        crash = self.crash
-        if crash is None:
-            return ""
-        return describe_crash(crash)
-
-    @property
-    def context(self) -> RecordingContext:
-        """The context in which the handler ran, which holds its recorded effects."""
-        return self.scene
 
 
 class Branch(NamedTuple):
@@ -94,6 +68,7 @@ class HandlerRunner:
         self.codec = codec
         self.unsupported: list[str] = []  # The reasons that some handler runs could not be explored.
         self.needs_clock_or_draw = False  # Whether the first of those reasons is a `ClockOrDrawError`.
+        self.sampled_files: tuple[str, ...] | None = None  # See `RecordingContext.files`.
         self._random = ScriptedRandom(0)
         # `Storage` holds pickles and a local state holds canonical values. The same few are converted again and again.
         self._pickled: dict[tuple[CanonicalValue, bool], bytes] = {}
@@ -121,11 +96,29 @@ class HandlerRunner:
             event_id: The id of the event in a trace, if the run belongs to one. The step observer sees such a run.
             reordering: The order to give to the sets in the attributes, the storage and the event.
         """
+        run = self._execute(attributes, storage, event, script, perturbed, event_id, reordering)
+        if run.context.samples:
+            widen_timers(run, partial(self._execute, attributes, storage, event, script, perturbed, "", reordering))
+        return run
+
+    def _execute(
+        self,
+        attributes: CanonicalValue,
+        storage: StoredValues,
+        event: Event,
+        script: Sequence[int],
+        perturbed: bool,
+        event_id: str,
+        reordering: Reordering | None,
+        fractions: Sequence[float] = (),
+    ) -> Run:
         keeps_order = self.codec.keeps_order
         pickles = self._pickles(storage, perturbed, reordering)
         context = RecordingContext(
             self.name, self.nodes, self.node_class, pickles, self._random, script, perturbed, keeps_order
         )
+        context.files = self.sampled_files
+        context.fractions = fractions
         node = new_node(self.node_class, context)
         vars(node).update(self.codec.decode(attributes, perturbed, reordering))
 

@@ -34,7 +34,8 @@ class Progress(ProgressLine):
     def report(self, states: int, depth: int, elapsed: float) -> None:
         """Update the line, unless it was updated very recently."""
         if self.is_due(elapsed):
-            self.show(f"searched {states:,} states, {depth} steps deep, {states / elapsed:,.0f} states/s", elapsed)
+            extent = f"{depth} steps deep" if depth else "checking liveness"
+            self.show(f"searched {states:,} states, {extent}, {states / elapsed:,.0f} states/s", elapsed)
 
 
 @dataclass

@@ -4,9 +4,12 @@ We assume weak fairness for three kinds of step, which we call obligations: a me
 arrives, a timer that is not canceled fires, and a client makes its next call. Faults need not occur, and need not end,
 so a node may stay down and a partition may be permanent.
 
-The only relevant states are those reachable without the predicate ever being true. If one of them has no obligation, a
-run can end there. A run can also loop forever inside a strongly connected component. Such a loop is fair unless some
-obligation is enabled in every state of the component and always leads out of it.
+A run can end in a state that has no obligation. It can also loop forever inside a strongly connected component. Such a
+loop is fair unless some obligation is enabled in every state of the component and always leads out of it.
+
+A run violates "eventually" if the predicate is never true, so that search stops at every state in which it is true.
+A run violates "eventually always" if the predicate is false at its end or somewhere on its loop, whatever came before,
+so that search covers all states.
 """
 
 from __future__ import annotations
@@ -17,6 +20,7 @@ from typing import NamedTuple
 
 from ds101.explorer.limits import STATES_PER_CHECK, Limits, state_limit_reason
 from ds101.explorer.predicates import MemoizedPredicate
+from ds101.explorer.resending import ENDLESS, ResendMonitor
 from ds101.explorer.schedule import PathStep
 from ds101.explorer.space import Space, State
 from ds101.explorer.steps import Step
@@ -34,38 +38,65 @@ class Lasso(NamedTuple):
 
 
 class Liveness:
-    """The search for a `Lasso`. If the search is inconclusive, `stopped` gives the reason."""
+    """The search for a `Lasso`. If the search is inconclusive, `stopped` gives the reason.
 
-    def __init__(self, space: Space, predicate: MemoizedPredicate, initial_states: Iterable[State]) -> None:
+    Args:
+        space: The state space.
+        predicate: The predicate that must become true.
+        initial_states: The states in which the runs begin.
+        must_stay_true: True to check "eventually always", and False to check "eventually".
+    """
+
+    def __init__(
+        self, space: Space, predicate: MemoizedPredicate, initial_states: Iterable[State], must_stay_true: bool = False
+    ) -> None:
         self.space, self.predicate, self.undecided = space, predicate, ""
-        self.before: dict[State, PathStep | None] = {
-            state: None for state in initial_states if self._is_unsatisfied(state)
-        }
+        self.must_stay_true = must_stay_true
+        self.before: dict[State, PathStep | None] = dict.fromkeys(filter(self._is_relevant, initial_states))
         self.arcs: dict[State, list[Arc]] = {}
+        # The obligations that a bound on resending postpones. They still count, or it would make unfair loops fair.
+        self._waiting: dict[State, set[Hashable]] = {}
         self.stopped = ""
 
-    def run(self, limits: Limits) -> Lasso | None:
+    def run(self, limits: Limits, monitor: ResendMonitor | None = None) -> Lasso | None:
         """Return the shortest counterexample that ends, or else one that loops forever, or else None."""
         queue = deque(self.before)
         while queue:
             if len(self.arcs) % STATES_PER_CHECK == 0:
-                over_limit = state_limit_reason(limits.states) if len(self.before) >= limits.states else ""
-                self.stopped = over_limit or limits.reached(self.before, 0, self.space.determinism.runs)
+                if monitor is not None and monitor.is_endless(len(self.before), queue, self._path_to):
+                    self.stopped = ENDLESS
+                    break
+                if len(self.before) >= limits.states:
+                    self.stopped = state_limit_reason(limits.states)
+                    break
+                self.stopped = limits.reached(self.before, 0, self.space.determinism.runs)
                 if self.stopped:
                     return None
             state = queue.popleft()
-            arcs = [
-                (step, after) for step, after in self.space.moves(state, self.space.unpack(state)) if not step.error
-            ]
-            if not any(obligation_of(step) for step, _ in arcs):
+            self._expand(state)
+            if not self._obligations(state) and self._is_unsatisfied(state):
                 return self._lasso(state, [])
-            self.arcs[state] = arcs
-            for step, after in arcs:
-                if after not in self.before and self._is_unsatisfied(after):
+            for step, after in self.arcs[state]:
+                if after not in self.before and self._is_relevant(after):
                     self.before[after] = state, step, after
                     queue.append(after)
-        self.stopped = self.undecided
-        return next(self._loops(), None)
+        # A fair loop is a counterexample even if the search has not covered all states.
+        lasso = next(self._loops(), None)
+        self.stopped = self.stopped or self.undecided
+        return lasso
+
+    def _expand(self, state: State) -> None:
+        fields = self.space.unpack(state)
+        self.arcs[state] = [(step, after) for step, after in self.space.moves(state, fields) if not step.error]
+        if waiting := self.space.waiting_steps(fields):
+            self._waiting[state] = set(filter(None, map(obligation_of, waiting)))
+
+    def _is_relevant(self, state: State) -> bool:
+        return self._is_unsatisfied(state) or self.must_stay_true
+
+    def _path_to(self, state: State) -> list[State]:
+        initial, path, _ = self._lasso(state, [])
+        return [initial, *(after for _, _, after in path)]
 
     def _is_unsatisfied(self, state: State) -> bool:
         holds = self.predicate.answer(state, self.space.unpack(state)).holds
@@ -81,22 +112,27 @@ class Liveness:
 
     def _loops(self) -> Iterator[Lasso]:
         order = {state: index for index, state in enumerate(self.before)}
-        components = [set(states) for states in _components(self.arcs)]
-        for component in sorted(components, key=lambda states: min(map(order.__getitem__, states))):
-            start = min(component, key=order.__getitem__)
-            if self._is_fair(component):
-                yield self._lasso(start, self._loop(start, component))
+        components = {}  # By their first state in which the predicate is false, which is where a loop begins.
+        for states in _components(self.arcs):
+            if unsatisfied := list(filter(self._is_unsatisfied, states)):
+                components[min(unsatisfied, key=order.__getitem__)] = set(states)
+        for start in sorted(components, key=order.__getitem__):
+            if self._is_fair(components[start]):
+                yield self._lasso(start, self._loop(start, components[start]))
 
     def _obligations(self, state: State) -> set[Hashable]:
-        return {obligation for step, _ in self.arcs[state] if (obligation := obligation_of(step))}
+        possible = {obligation for step, _ in self.arcs[state] if (obligation := obligation_of(step))}
+        return possible.union(self._waiting.get(state, ()))
 
     def _is_fair(self, component: set[State]) -> bool:
         """Return whether a run can stay in this component forever while meeting every obligation."""
         met = {obligation_of(step) for state in component for step, after in self.arcs[state] if after in component}
         if not met:  # The component is a single state without a self-loop.
-            return any(after in component for state in component for _, after in self.arcs[state])
-        always_enabled = set.intersection(*(self._obligations(state) for state in component))
-        return always_enabled <= met
+            return False
+        unmet = set.intersection(*map(self._obligations, component)) - met
+        if unmet and all(unmet <= self._waiting.get(state, set()) for state in component):
+            self.undecided = "equal messages can circulate forever, so the bound on resending kept a timer from firing"
+        return not unmet
 
     def _loop(self, start: State, component: set[State]) -> list[PathStep]:
         """Return a cycle on which each obligation of its first state is either met or disabled at some point."""

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any
 
 from ds101.checks.result import CheckResult, checking_one_of_many
 from ds101.errors import Ds101Error, Mistake
+from ds101.explorer.probes.determinism import RestartSearch
+from ds101.explorer.probes.dict_order import DictOrderProbe
 from ds101.explorer.space import Fields, State
 from ds101.explorer.symmetry import Symmetry
 from ds101.explorer.view import Access, Key, Reader, StateReader, View
@@ -54,6 +57,7 @@ class MemoizedPredicate:
         self.was_inconclusive = False
         self.was_exercised = False  # This stays false if a check had nothing to verify in any state.
         self.root: DecisionNode | DecisionLeaf | None = None
+        self._dict_order = DictOrderProbe()
 
     def answer(self, state: State, fields: Fields) -> DecisionLeaf:
         """Return the result for a state, given the state's unpacked `fields`."""
@@ -71,12 +75,33 @@ class MemoizedPredicate:
                     "Leave them out of symmetry=."
                 )
 
+    def confirm(self, view: View, expected: bool) -> None:
+        """Restart the search unless the predicate has this result in a view whose dicts have their real order."""
+        if self._dict_order.has_used_dicts and self._truth_in(view) is not expected:
+            raise RestartSearch("order")
+
     def _evaluate(self, state: State) -> DecisionLeaf:
         accesses: list[tuple[Access, Key]] = []
-        answer = self._call(View(self.reader, state, accesses))
+        self.reader.used_dicts.clear()
+        try:
+            answer = self._call(View(self.reader, state, accesses))
+        except Mistake:
+            if self.reader.used_dicts:  # The real order may not cause this error.
+                raise RestartSearch("order") from None
+            raise
+        if dicts := list(self.reader.used_dicts.values()):
+            repeat = partial(self._truth_in, View(self.reader, state))
+            if self._dict_order.changes(answer.holds, repeat, dicts):
+                raise RestartSearch("order")
         self.was_inconclusive |= answer.holds is None
         self._memoize(accesses, answer)
         return answer
+
+    def _truth_in(self, view: View) -> bool | Mistake | None:
+        try:
+            return self._call(view).holds
+        except Mistake as error:
+            return error
 
     def _call(self, view: View) -> DecisionLeaf:
         try:

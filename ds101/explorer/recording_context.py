@@ -1,24 +1,38 @@
 """The context for running a single handler in isolation and recording its effects in order.
 
 A `RecordingContext` is the `Context` that the node sees. Random choices follow a script, so that the handler can be run
-once for each possible outcome. Anything that the search cannot enumerate, such as reading the clock or making a large
-or continuous draw, ends the run with an error that points to the user's line of code.
+once for each possible outcome. A number that the search cannot enumerate, such as the time or a large or continuous
+draw, is only sampled (sampled_numbers.py). If it matters, the run ends with an error that names the user's line.
 """
 
 from __future__ import annotations
 
 import io
+import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from random import Random
+from typing import NamedTuple
 
+from ds101.canonical import CanonicalValue
+from ds101.errors import Crash
 from ds101.explorer.scripted_random import NodeRandom, ScriptedRandom
+from ds101.model.crashes import crash_of, describe_crash
 from ds101.model.node import Node
+from ds101.model.reading_flow import decides_a_condition
+from ds101.model.shared_variables import is_users_code
 from ds101.model.source_location import current_user_line
+from ds101.model.stable_text import without_addresses
 from ds101.model.storage import Storage
 from ds101.world.effects import OutgoingMessage, Printed, Saved, TimerRequest
 from ds101.world.handler_run import NodeContext
 
-__all__ = ["CapturedStdout", "ClockOrDrawError", "NondeterminismError", "RecordingContext", "ScriptedRandom"]
+__all__ = ["CapturedStdout", "ClockOrDrawError", "NondeterminismError", "RecordingContext", "Run", "ScriptedRandom"]
+
+MAX_SAMPLES = 8  # Per handler run. This also ends a loop that waits for the clock to advance.
+CLOCK_RANGE = 1e9  # In seconds.
+# The modules that lie between a handler and `sample`.
+_PASSING_MODULES = ("random", Node.__module__, ScriptedRandom.__module__, __name__)
 
 
 class NondeterminismError(BaseException):
@@ -31,6 +45,13 @@ class NondeterminismError(BaseException):
 
 class ClockOrDrawError(NondeterminismError):
     """A handler read its clock or made a draw with too many outcomes. The other runtimes allow both."""
+
+
+class Sample(NamedTuple):
+    """One use of a number that the search cannot enumerate."""
+
+    reason: str  # Why the search is inconclusive if the number matters.
+    max_timers: int  # The number of timers whose delay may depend on it.
 
 
 class RecordingContext(NodeContext):
@@ -57,6 +78,10 @@ class RecordingContext(NodeContext):
         self.storage = Storage(self.save, saved)
         self.options: list[int] = []
         self.unsupported = ""  # The reason that the search cannot follow this run, if any.
+        self.samples: list[Sample] = []
+        self.fractions: Sequence[float] = ()  # The value of each sample. Any further ones are 0.
+        self.files: tuple[str, ...] | None = None  # The files of the user's code, or None to refuse every sample.
+        self._clock = 0.0
 
     def refuse(self, reason: str) -> NondeterminismError:
         """Record that the handler did something unsupported, and return the error to raise."""
@@ -69,7 +94,22 @@ class RecordingContext(NodeContext):
             raise ClockOrDrawError(self.unsupported)
 
     def now(self) -> float:
-        raise self.refuse(f"{current_user_line()} calls now(), but the model checker has no clock. Use timers instead.")
+        reason = f"{current_user_line()} calls now(), but the model checker has no clock. Use timers instead."
+        self._clock += CLOCK_RANGE * self.sample(reason, max_timers=0)
+        return self._clock
+
+    def sample(self, reason: str, max_timers: int = 1) -> float:
+        """Return a number from 0 up to 1 in place of one that the search cannot enumerate, or else refuse the run."""
+        frame = sys._getframe()
+        while frame.f_back is not None and frame.f_globals.get("__name__") in _PASSING_MODULES:
+            frame = frame.f_back
+        index = len(self.samples)
+        if self.files is None or index >= MAX_SAMPLES or not is_users_code(frame.f_code, frame.f_globals):
+            raise self.refuse(reason)
+        if decides_a_condition(frame, self.files):  # No choice of samples could meet every condition.
+            raise self.refuse(reason)
+        self.samples.append(Sample(reason, max_timers))
+        return self.fractions[index] if index < len(self.fractions) else 0.0
 
     def choose(self, options: int) -> int:
         """Return the next choice from the script, or 0 if the script has run out."""
@@ -88,6 +128,35 @@ class RecordingContext(NodeContext):
     def timer_requests(self) -> list[TimerRequest]:
         """Return the requests to set or cancel timers, in order."""
         return [effect for effect in self.effects if isinstance(effect, TimerRequest)]
+
+
+class Run(NamedTuple):
+    """One run of a handler: its recorded effects (`context`), the resulting attributes, and any exception raised."""
+
+    scene: RecordingContext  # Read this as `context`. The constructor keeps the name from earlier releases.
+    attributes: CanonicalValue
+    raised: BaseException | None
+
+    @property
+    def crash(self) -> Crash | None:
+        """The facts about the exception that crashed the node, if there was one."""
+        if self.raised is None:
+            return None
+        crash = crash_of(self.context.id, self.raised)
+        return replace(crash, message=without_addresses(crash.message))
+
+    @property
+    def error(self) -> str:
+        """A description of the exception that crashed the node, or an empty string."""
+        crash = self.crash
+        if crash is None:
+            return ""
+        return describe_crash(crash)
+
+    @property
+    def context(self) -> RecordingContext:
+        """The context in which the handler ran, which holds its recorded effects."""
+        return self.scene
 
 
 class CapturedStdout(io.TextIOBase):

@@ -22,6 +22,10 @@ if TYPE_CHECKING:
     from ds101.debugger import Debugger
 
 
+LivenessKind = Literal["eventually", "eventually_always"]
+DENIALS = {"eventually": "This may never become true", "eventually_always": "This may not become true and stay true"}
+
+
 def _length(trace: Trace) -> str:
     return counted(len(trace.step_numbers), "step")
 
@@ -123,27 +127,30 @@ class Violation(Witness):
     Attributes:
         why: A description of what went wrong.
         kind: "invariant" if an invariant is false, "died" if a handler raised an exception, "unhandled" if a node has
-            no handler for a message, or "eventually" if the run ends or loops forever without satisfying a liveness
-            property.
+            no handler for a message, or "eventually" or "eventually_always" if the run ends or loops forever
+            without satisfying a liveness property of that kind.
         shortest: False if the search could not rule out a shorter counterexample.
         hint: The property's hint, if it has one.
         is_explained: False if `why` only says that the invariant does not hold.
     """
 
     why: str
-    kind: Literal["invariant", "died", "unhandled", "eventually"]
+    kind: Literal["invariant", "died", "unhandled"] | LivenessKind
     shortest: bool
     hint: str = ""
     is_explained: bool = field(default=True, compare=False, kw_only=True)
 
     def answer(self) -> CheckResult:
         """Return the violation as a `CheckResult`, with the property that failed and the steps that led there."""
-        denial = f"This may never become true: {self.sentence}" if self.kind == "eventually" else ""
+        denial = f"{DENIALS[self.kind]}: {self.sentence}" if self.kind in DENIALS else ""
         return CheckResult(Verdict.BROKEN, self._headline(), hint=self.hint, denial=denial, **self._report_fields())
 
     def _outcome(self) -> str:
-        statement = f"\nProperty: {self.sentence}" if self.sentence and self.kind in ("invariant", "eventually") else ""
+        statement = f"\nProperty: {self.sentence}" if self.sentence and self.kind in ("invariant", *DENIALS) else ""
         return f"{self.why.rstrip('.')}.{statement}"
+
+    def __ds101_failure__(self) -> str:
+        return self.text()
 
     def _headline(self) -> str:
         is_abridged = any(row.kind == SUMMARY for row in steps_of(self.trace))
@@ -204,6 +211,12 @@ class Exploration:
     def __repr__(self) -> str:
         return f"Exploration({self.verdict.value}: {' '.join(self._describe().split())})"
 
+    def __str__(self) -> str:
+        return repr(self) if self.violation is None else f"{self!r}\n\n{self.violation}"
+
+    def __ds101_failure__(self) -> str:
+        return str(self) if self.verdict is Verdict.BROKEN else ""
+
     def debug(self) -> Debugger:
         """Return a debugger that steps through the counterexample. Display it in a notebook, or `save` it.
 
@@ -226,7 +239,8 @@ class Exploration:
         if self.missed:
             outcome = f"No run reaches {' or '.join(self.missed)}. The search covered all {states}."
         elif self.exhausted:
-            outcome = f"Every property holds. The search covered all {states} that this model can reach."
+            scope = "that this model can reach" if self.evidence.max_copies is None else "within its bound"
+            outcome = f"Every property holds. The search covered all {states} {scope}."
         else:
             outcome = f"Every goal was reached after searching {states}."
         if self.pruned:

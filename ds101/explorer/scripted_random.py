@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from fractions import Fraction
 from itertools import accumulate
 from math import prod
 from random import Random
@@ -24,6 +25,8 @@ class Chooser(Protocol):
 
     def refuse(self, reason: str) -> BaseException: ...
 
+    def sample(self, reason: str) -> float: ...
+
 
 class NodeRandom(Random):
     """The `self.random` of a node whose state is copied between handlers.
@@ -43,7 +46,7 @@ def _current_random() -> Random:
 
 
 class ScriptedRandom(NodeRandom):
-    """A generator whose draws are dictated by the search. Continuous and large draws make the search inconclusive."""
+    """A generator whose draws are dictated by the search. Continuous and large draws are only sampled."""
 
     context: Chooser  # One instance serves all runs, because seeding costs more than most handlers.
 
@@ -53,9 +56,11 @@ class ScriptedRandom(NodeRandom):
     def _randbelow(self, n: int) -> int:
         """Draw from `range(n)`. `Random` builds `randrange`, `randint` and `shuffle` on this method."""
         if n > MAX_OUTCOMES:
-            raise self._refuse(f"from more than {MAX_OUTCOMES} values")
+            fraction = self.context.sample(_too_many_outcomes(f"from more than {MAX_OUTCOMES} values"))
+            return int(Fraction(fraction) * n)  # A float cannot hold every n.
         if n > 1 and n * prod(self.context.options) > MAX_COMBINATIONS:
-            raise self._refuse(f"with more than {MAX_COMBINATIONS:,} combinations in one handler")
+            how = f"with more than {MAX_COMBINATIONS:,} combinations in one handler"
+            raise self.context.refuse(_too_many_outcomes(how))
         return self.context.choose(n) if n > 1 else 0
 
     def getrandbits(self, k: int, /) -> int:
@@ -67,6 +72,8 @@ class ScriptedRandom(NodeRandom):
         Random(0).sample(population, k, counts=counts)  # Raises what `Random` raises for invalid arguments.
         if counts is not None:
             return super().sample(population, k, counts=counts)  # It calls this method again, without counts.
+        if k and len(population) > MAX_OUTCOMES:
+            raise self.context.refuse(_too_many_outcomes(f"from more than {MAX_OUTCOMES} values"))
         # `Random.sample` redraws duplicates, which would branch forever.
         remaining: Any = range(len(population))
         picked = []
@@ -85,10 +92,11 @@ class ScriptedRandom(NodeRandom):
         return [population[possible[self._randbelow(len(possible))]] for _ in range(k)]
 
     def random(self) -> float:
-        raise self._refuse("from a continuous range")
+        return self.context.sample(_too_many_outcomes("from a continuous range"))
 
-    def _refuse(self, how: str) -> BaseException:
-        return self.context.refuse(
-            f"{current_user_line()} draws at random {how}, and the model checker must try every outcome. "
-            "Draw from a few values with choice or randrange, and use set_timer(..., after=(low, high)) for delays."
-        )
+
+def _too_many_outcomes(how: str) -> str:
+    return (
+        f"{current_user_line()} draws at random {how}, and the model checker must try every outcome. "
+        "Draw from a few values with choice or randrange, and use set_timer(..., after=(low, high)) for delays."
+    )

@@ -33,6 +33,7 @@ from typing import NamedTuple
 
 from ds101.explorer.limits import RUNS_PER_CHECK, STATES_PER_CHECK, Limits, state_limit_reason
 from ds101.explorer.predicates import MemoizedPredicate
+from ds101.explorer.resending import ENDLESS, ResendMonitor
 from ds101.explorer.space import Fields, Space, State
 from ds101.explorer.steps import Step
 from ds101.explorer.symmetry import Symmetry
@@ -78,6 +79,8 @@ class Search:
         self.initial_states = initial_states
         self.symmetry = symmetry
         self._symmetry_checks = state_checks(symmetry, [*predicates.invariants, *predicates.goals, *predicates.prunes])
+
+        self.monitor: ResendMonitor | None = None  # If there is one, it can stop the search early.
 
         # The position of the search. It is kept here, not in local variables, so that `resume` can pick it up again.
         self.seen: dict[State, State | None] = {}  # The parent of each state, or None for an initial state.
@@ -145,7 +148,9 @@ class Search:
         """Visit the rest of the current level, unless a limit or a result ends the search first."""
         # Reading the clock and the memory usage for every state would be slow, so the limits are checked per batch.
         while self._cursor < len(self.level) and not self.is_done:
-            if len(self.seen) >= max_states:
+            if self.monitor is not None and self.monitor.is_endless(len(self.seen), self.level, self.path_to):
+                self.stopped = ENDLESS
+            elif len(self.seen) >= max_states:
                 self.is_at_state_limit = True
                 self.stopped = state_limit_reason(max_states)
             else:

@@ -14,6 +14,7 @@ from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
 from ds101.explorer.evidence import record_start
 from ds101.explorer.fault_state import Environment
 from ds101.explorer.networks import check_network
+from ds101.explorer.resending import BoundedSpace
 from ds101.explorer.result import Witness
 from ds101.explorer.schedule import LOOP, PathStep, follow_schedule, format_schedule, has_crash
 from ds101.explorer.space import Space, State, StateFeatures
@@ -41,9 +42,8 @@ class SearchConfig:
         crashing = budgets.allows("crashes") or has_crash(schedule)
         if self.network == "set":
             return DuplicatingNetworkSpace(self.classes, self.clients, budgets, features, crashing)
-        return DeliverOnceSpace(
-            self.classes, self.clients, budgets, features, crashing, in_order=self.network == "fifo"
-        )
+        space_class = DeliverOnceSpace if features.max_copies is None else BoundedSpace
+        return space_class(self.classes, self.clients, budgets, features, crashing, in_order=self.network == "fifo")
 
     def start_state(self, space: Space, schedule: str) -> tuple[State, str]:
         """Return the state of an unused space that a schedule leads to, and the schedule's effective steps.
@@ -56,11 +56,12 @@ class SearchConfig:
         """
         # Both spaces must agree on whether nodes can be down, because that affects the layout of the message bits.
         budgets = UNLIMITED if space.crashing else replace(UNLIMITED, crashes=0)
-        source = self.space(budgets, space.features._replace(idle=self.network != "set"))
+        features = space.features._replace(idle=self.network != "set", late_replies=True, max_copies=None)
+        source = self.space(budgets, features)
         followed = follow_schedule(source, schedule)
         run = [(before, step, after) for before, step, after in followed if step != LOOP and not step.error]
         state = _adopt(space, source, run[-1][2] if run else source.blank())
-        record_start(space, run)
+        record_start(space, source, run)
 
         failing = next((step for _, step, _ in followed if step.error), None)
         if failing and not any(step.error for step, _ in space.moves(state, space.unpack(state))):
@@ -95,8 +96,10 @@ class SearchConfig:
         )
 
     def _follow(self, schedule: str) -> tuple[Space, list[PathStep]]:
-        all_features = StateFeatures(sent=True, history=True, order=True, idle=self.network != "set")
-        space = self.space(UNLIMITED, all_features, schedule)
+        all_features = StateFeatures(sent=True, history=True, order=True, idle=self.network != "set", late_replies=True)
+        # Where a node can crash, the order of all its sends matters, and a handler that loops over a set is refused.
+        budgets = UNLIMITED if has_crash(schedule) else replace(UNLIMITED, crashes=0)
+        space = self.space(budgets, all_features, schedule)
         return space, follow_schedule(space, schedule)
 
     def _rerun(self, schedule: str) -> Trace:

@@ -7,6 +7,8 @@
 - stable_text.py       the text of a value in traces and in the debugger
 - student_state.py     the attributes and storage keys that a student sees, without those of a lab
 - constants.py         the globals and class attributes that a node must not change
+- shared_variables.py  all places outside a node in which its code can keep a value
+- reading_flow.py      follows a reading of a clock or a generator to the conditions that it decides
 - frozen.py            read-only lists, dicts and sets
 - loaded_values.py     the error for changing a value that was read from storage
 - node_validation.py   checks that run when a node class is defined

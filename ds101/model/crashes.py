@@ -15,6 +15,7 @@ from collections.abc import Iterable
 from ds101.errors import Crash, CrashKind, Ds101Error, Mistake, NodeError
 from ds101.model.remedies import remedy_for
 from ds101.model.source_location import SourceLocation, format_location, is_user_code, user_frames
+from ds101.model.state import UNCOPYABLE
 
 
 class RelayedError(Exception):
@@ -64,6 +65,12 @@ def crash_in(error: BaseException | None) -> Crash | None:
 def node_error(crash: Crash) -> NodeError:
     """Return the error that reports a crash to the user."""
     return NodeError(f"{crash.node} {describe_crash(crash)}", crash=crash)
+
+
+def reject_unsupported_value(crash: Crash | None) -> None:
+    """Raise `Mistake` if a node crashed by keeping a value that ds101 cannot copy, which is no bug in its protocol."""
+    if crash is not None and crash.subject == UNCOPYABLE:
+        raise Mistake(f"In {crash.node}, {_sentence(crash.message, crash.location)}", subject=UNCOPYABLE)
 
 
 def describe_crash(crash: Crash) -> str:

@@ -21,6 +21,7 @@ from ds101.errors import Mistake
 
 IMMUTABLE = frozenset({type(None), bool, int, float, str, bytes})
 MUTABLE = (list, dict, set, bytearray, deque)
+UNCOPYABLE = "uncopyable value"  # The `subject` of the error for a value that no runtime supports.
 _CONTAINERS = (*MUTABLE, tuple, frozenset)
 _COLLECTIONS = frozenset({list, tuple, set, frozenset, deque})
 _SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
@@ -32,22 +33,30 @@ def check_copyable(where: str, value: Any) -> None:
     if type(value) in IMMUTABLE:
         return
     culprit = _first_uncopyable(value)
+    if culprit is not None:
+        raise Mistake(f"{where} holds {_describe_uncopyable(value, culprit)}", subject=UNCOPYABLE)
+
+
+def _describe_uncopyable(value: Any, culprit: Any) -> str:
     if isinstance(culprit, defaultdict):
-        raise Mistake(
-            f"{where} holds a defaultdict whose factory uses variables from an enclosing scope, so it can't be copied. "
+        return (
+            "a defaultdict whose factory uses variables from an enclosing scope, so it can't be copied. "
             "Use a simple factory, as in `defaultdict(int)`, or use a dict and `.get(key, default)`."
         )
     if _is_node(culprit):
-        raise Mistake(
-            f"{where} holds a node, which a node can't keep in its state. "
-            "Pass the node as an argument to the method that needs it."
-        )
-    if culprit is not None:
-        kind = type(culprit).__name__
-        raise Mistake(
-            f"{where} holds {'an' if kind[0] in 'aeiou' else 'a'} {kind}, which a node can't keep because it can't be "
-            "copied, compared or sent. Keep plain data instead, such as numbers, strings, lists, dicts and messages."
-        )
+        return "a node, which a node can't keep in its state. Pass the node as an argument to the method that needs it."
+    # The user may not know what is inside an object from a library, such as a `SortedDict`.
+    is_inside_object = culprit is not value and type(value) not in _CONTAINERS
+    owner = f" inside {_with_article(value)}" if is_inside_object else ""
+    return (
+        f"{_with_article(culprit)}{owner}, which a node can't keep because it can't be copied, compared or sent. "
+        "Keep plain data instead, such as numbers, strings, lists, dicts and messages."
+    )
+
+
+def _with_article(value: Any) -> str:
+    kind = type(value).__name__
+    return f"{'an' if kind[0].lower() in 'aeiou' else 'a'} {kind}"
 
 
 def _first_uncopyable(value: Any) -> Any:
@@ -173,3 +182,10 @@ def objects_within(value: Any) -> Iterator[Any]:
         yield obj
         if not isinstance(obj, set | frozenset):
             stack += _parts(obj)
+
+
+def contents_of(value: Any) -> Iterator[Any]:
+    """Yield a value and everything that it contains at any depth, including numbers and strings."""
+    yield value
+    for obj in objects_within(value):
+        yield from _parts(obj)

@@ -10,10 +10,12 @@ from typing import Any, get_args
 from ds101.errors import Mistake
 from ds101.model.code_names import global_names
 from ds101.model.code_transfer import Reference, is_sentinel, names_used_by, walk
+from ds101.model.frozen import is_frozen
 from ds101.model.messages import Message, Timer, TypeRegistry, with_subclasses
 from ds101.model.node import Node
 from ds101.model.node_validation import check_member
 from ds101.model.records import field_types, is_record
+from ds101.model.stable_text import members_of
 
 
 def discover_types(*classes: type[Node]) -> TypeRegistry:
@@ -124,3 +126,12 @@ def _parts_of(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Iterator[Any]
 def sentinels_in(*classes: type[Node]) -> list[Any]:
     """Return the sentinel objects that the nodes' code can reach."""
     return [reference.value for reference in walk(list(classes)) if is_sentinel(reference.value)]
+
+
+def constant_sentinels(reachable: Iterable[Reference]) -> list[Any]:
+    """Return the sentinels without mutable parts, which `world.state` returns as they are instead of as copies.
+
+    A check may compare an attribute with a constant such as `LEADER = Role("leader")`, as the node's own code does.
+    """
+    sentinels = (reference.value for reference in reachable if is_sentinel(reference.value))
+    return [sentinel for sentinel in sentinels if all(map(is_frozen, members_of(sentinel).values()))]

@@ -82,6 +82,8 @@ def puzzle(
     options = {name: parameter.default for name, parameter in parameters.items()} | model
     config = SearchConfig(classes_by_name(nodes, n), clients_by_name(options["clients"]), options["network"])
     properties: dict[str, Any] = {kind: named_predicates(options[kind], kind) for kind in PROPERTIES}
+    if options["eventually_always"]:
+        raise Mistake("A puzzle cannot check eventually_always=. Remove it, or pass the model to explore.")
     if properties["eventually"]:
         check_eventually(config.network, options["timers"], symmetry=None, depth=None)
     rules = Rules(

@@ -102,3 +102,36 @@ def protocol(random: Random, *, broadcasts: bool, raises: bool) -> type[Node]:
             }[action]
 
     return Generated
+
+
+def resending_protocol(random: Random, **_: bool) -> type[Node]:
+    """Return a node class in which n1 keeps sending a note. Each receiver changes its value by a random table."""
+    after_note = [random.choice((1, 1, 2)), *(random.choice((value, value, *VALUES)) for value in VALUES[1:])]
+    acknowledges = [random.random() < 0.8 for _ in VALUES]
+    stops = random.random() < 0.6
+
+    class Resending(Node):
+        def start(self):
+            self.value = 0
+            if self.id == "n1":
+                self.tick(Tick("n2"))
+
+        @on(Tick)
+        def tick(self, tick):
+            self.send(tick.about, Note(1, self.id))
+            self.set_timer(tick, after=TIMER_RANGE)
+
+        @on(Note)
+        def note(self, note, sender):
+            if note.hops:
+                self.value = after_note[self.value]
+                if acknowledges[self.value]:
+                    self.send(sender, Note(0, self.id))
+            elif stops:
+                self.cancel_timer(Tick(sender))
+
+        @on(Ask)
+        def ask(self, _, client):
+            self.send(client, Answer(self.value, self.id))
+
+    return Resending

@@ -233,7 +233,7 @@ def test_a_node_cannot_detect_the_model_checker_by_catching_its_error():
         def go(self, *_):
             for probe in (self.now, self.random.random):
                 try:
-                    probe()
+                    self.value = probe() > 1
                 except BaseException:
                     return
             self.value = -1

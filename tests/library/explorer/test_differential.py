@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import cache
-from itertools import permutations
+from itertools import islice, permutations
 from random import Random
 from typing import Any
 
 import pytest
-from generated_protocols import Ask, Note, protocol
+from generated_protocols import Ask, Note, protocol, resending_protocol
+from naive_liveness import FairRuns
 from naive_search import DEFAULT_BUDGETS, UNLIMITED, Naive, NaiveView, State, with_budgets
 
 from ds101 import Call, Verdict, explore
-from ds101.explorer import Exploration, Witness, driver, random_walk
+from ds101.explorer import Exploration, Witness, driver, random_walk, resending
 
 MAX_STATES = 200  # If the naive search finds more, both searches stop at the depth that it has reached.
 FAULT = re.compile(r"crash|@|restart|timeout|cut:|lose:|twice:")
@@ -25,7 +26,7 @@ Facts = tuple[str, ...]
 class Case:
     """A generated protocol with options for `explore`, and the states that the naive search finds for them."""
 
-    def __init__(self, network: str, budget: str, seed: int, *, live: bool = False) -> None:
+    def __init__(self, network: str, budget: str, seed: int, *, live: bool = False, make_protocol=protocol) -> None:
         random = self.random = Random(f"{network} {budget} {seed}")
         has_start, is_symmetric = seed % 2 == 0, not live and random.random() < 0.5
         self.budgets = budgets_around(budget, random) | ({"timers": None} if live else {})
@@ -34,7 +35,7 @@ class Case:
         n = 3 if is_symmetric and has_client else 2 if live else random.randint(2, 3)
         # A crash in the middle of a broadcast distinguishes the receivers.
         broadcasts = not is_symmetric or self.budgets.get("crashes", 0) == 0
-        self.node_class = protocol(random, broadcasts=broadcasts, raises=not live and random.random() < 0.2)
+        self.node_class = make_protocol(random, broadcasts=broadcasts, raises=not live and random.random() < 0.2)
         self.reads_sent, self.reads_history = random.random() < 0.4, has_client and random.random() < 0.7
         self.naive = Naive(self.node_class, n, network, clients, records_sent=self.reads_sent)
         self.members = self.naive.names[has_client:] if is_symmetric else ()
@@ -221,35 +222,65 @@ def test_states_goals_and_shortest_violations_match_a_naive_search(network, budg
         check_invariant(case)
 
 
-def check_liveness(case: Case) -> None:
+LIVENESS_KINDS = ("eventually", "eventually_always")
+
+
+def check_liveness(case: Case, kind: str, max_copies: int | None = None, **limits: int) -> Exploration:
     is_done = case.random.choice((has_total(1), has_total(2), lambda view: not has_total(0)(view)))
-    result = case.explore(eventually=is_done)
+    result = explore(case.node_class, **case.options | {"depth": None}, **limits, **{kind: is_done})
+    if max_copies and result.evidence.max_copies is None:
+        return result  # The search ended without a bound, so the plain search would never end.
 
-    def can_end(state: State) -> bool:
-        required = (token for token, _ in case.naive.steps(state) if re.search(r"[>!]|invoke", token))
-        return not is_done(case.view(state)) and not any(required)
+    def holds(state: State) -> bool:
+        return is_done(case.view(state))
 
-    levels = case.naive.levels(case.initial.values(), lambda state: is_done(case.view(state)))
-    distance = next((depth for depth, level in enumerate(levels) if any(map(can_end, level))), None)
-    if result.violation is None:
-        assert distance is None
-        return
+    runs = FairRuns(case.naive, case.initial.values(), holds if kind == "eventually" else never, max_copies)
+    distance = runs.distance_to_end(holds)
+    if distance is None and not runs.can_loop(holds):
+        assert result.violation is None
+        if kind == "eventually" and all(map(holds, case.initial.values())):
+            assert "already true" in result.why
+        return result
+
+    assert result.violation.kind == kind
     path = case.follow(result.violation)
-    assert not any(is_done(case.view(state)) for state in path)
+    assert not any(map(holds, path if kind == "eventually" else path[-1:]))
     if distance is None:
-        loop = result.violation.schedule.split("loop:")[1].split()
-        assert path[-1] == path[-1 - len(loop)]
+        tokens = result.violation.schedule.split("loop:")[1].split()
+        assert path[-1] == path[-1 - len(tokens)]
+        assert runs.is_fair(zip(path[-1 - len(tokens) :], tokens, strict=False))
     else:
         assert len(path) - 1 == distance
-        assert can_end(path[-1])
+        assert not runs.obligations(path[-1])
+    return result
 
 
-@pytest.mark.parametrize("network", ["multiset", "fifo"])
-def test_liveness_counterexamples_match_a_naive_search(network, count):
+def liveness_cases(network: str) -> Iterator[Case]:
     budgets = [budget for budget in DEFAULT_BUDGETS if budget != "timers"]
-    cases = (Case(network, budgets[seed // 2 % len(budgets)], seed, live=True) for seed in range(10_000))
-    finite = (case for case in cases if not case.deeper)  # A liveness check needs the whole state space.
-    for _ in range(count(4, 100)):
-        case = next(finite)
+    return (Case(network, budgets[seed // 2 % len(budgets)], seed, live=True) for seed in range(10_000))
+
+
+@pytest.mark.parametrize("kind", LIVENESS_KINDS)
+@pytest.mark.parametrize("network", ["multiset", "fifo"])
+def test_liveness_verdicts_and_counterexamples_match_a_naive_search(network, kind, count):
+    finite = (case for case in liveness_cases(network) if not case.deeper)
+    outcomes = set()
+    for case in islice(finite, count(12, 100)):
         print(case.options)
-        check_liveness(case)
+        result = check_liveness(case, kind)
+        assert result.evidence.max_copies is None
+        outcomes.add(result.violation is None)
+    assert outcomes == {True, False}
+
+
+@pytest.mark.parametrize("kind", LIVENESS_KINDS)
+@pytest.mark.parametrize("network", ["multiset", "fifo"])
+def test_liveness_with_a_bound_on_resending_matches_a_naive_search(network, kind, count, monkeypatch):
+    monkeypatch.setattr(resending, "STATES_BEFORE_BOUND", 30)
+    monkeypatch.setattr(driver, "BOUNDS", (2,))
+    bounded = 0
+    for seed in range(count(12, 300)):
+        case = Case(network, "drops", seed, live=True, make_protocol=resending_protocol)
+        print(seed, case.options)
+        bounded += check_liveness(case, kind, max_copies=2, states=20_000).evidence.max_copies == 2
+    assert bounded

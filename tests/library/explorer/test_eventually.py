@@ -1,4 +1,4 @@
-"""Liveness checking with `explore(..., eventually=...)`, and its counterexamples."""
+"""Liveness checking with `eventually=` and `eventually_always=`, and their counterexamples."""
 
 import pytest
 
@@ -75,8 +75,7 @@ def test_a_lost_message_stays_lost_unless_the_sender_retries():
                 self.set_timer(timer, after=1)
 
     result = explore({"requester": Retrying, "server": Server}, eventually=answered, drops=1, states=2_000, **MULTISET)
-    assert result.verdict is Verdict.INCONCLUSIVE, "each tick can send another message, so the state space is infinite"
-    assert "limit of 2,000 states" in result.why
+    assert result.verdict is Verdict.HOLDS
 
 
 class Yielder(Node):
@@ -181,6 +180,80 @@ def test_a_client_that_may_never_get_a_reply_violates_liveness():
         ({**MULTISET, "depth": 3}, "Remove depth=3"),
     ],
 )
-def test_options_that_are_incompatible_with_liveness_are_rejected(options, expected):
+@pytest.mark.parametrize("kind", ["eventually", "eventually_always"])
+def test_options_that_are_incompatible_with_liveness_are_rejected(kind, options, expected):
     with pytest.raises(Mistake, match=expected.replace("(", r"\(")):
-        explore(PAIR, eventually=answered, **options)
+        explore(PAIR, **{kind: answered}, **options)
+
+
+class Put(Message):
+    value: int
+
+
+class Copy(Message):
+    value: int
+
+
+class LastArrivalWins(Node):
+    def start(self):
+        self.value = 0
+
+    @on(Put)
+    def put(self, put, client):
+        self.copy(put, client)
+        self.broadcast(Copy(put.value))
+        self.send(client, Pong())
+
+    @on(Copy)
+    def copy(self, copy, _):
+        self.value = copy.value
+
+
+class HighestWins(LastArrivalWins):
+    def copy(self, copy, _):
+        self.value = max(self.value, copy.value)
+
+
+TWO_WRITES = {"n": 2, "clients": {"ada": [Call("n1", Put(1))], "bob": [Call("n2", Put(2))]}, "network": "fifo"}
+
+
+def replicas_agree(view):
+    """The replicas have the same value."""
+    return view.state("n1")["value"] == view.state("n2")["value"]
+
+
+@pytest.mark.parametrize("store", [LastArrivalWins, HighestWins])
+def test_a_property_that_is_true_at_the_start_is_inconclusive(store):
+    result = explore(store, eventually=replicas_agree, **TWO_WRITES)
+    assert result.verdict is Verdict.INCONCLUSIVE
+    assert "already true in the initial state" in result.why
+    assert "eventually_always=" in result.why
+
+
+def test_a_property_that_is_true_at_the_start_does_not_hide_the_violation_of_another():
+    result = explore(HighestWins, eventually={"agree": replicas_agree, "never": lambda view: False}, **TWO_WRITES)
+    assert result.violation.name == "never"
+
+
+def test_eventually_always_tells_convergence_from_divergence():
+    assert explore(HighestWins, eventually_always=replicas_agree, **TWO_WRITES).verdict is Verdict.HOLDS
+    violation = explore(LastArrivalWins, eventually_always=replicas_agree, **TWO_WRITES).violation
+    assert violation.kind == "eventually_always"
+    assert violation.why == "The run ends, and this property is false at the end: replicas agree"
+    assert not replicas_agree(violation.view)
+
+
+def test_a_property_that_keeps_becoming_false_is_true_eventually_but_not_eventually_always():
+    class Blinker(Node):
+        def start(self):
+            self.passed = False
+            self.set_timer(Tick(), after=1)
+
+        @on(Tick)
+        def blink(self, timer):
+            self.passed = not self.passed
+            self.set_timer(timer, after=1)
+
+    assert explore(Blinker, 1, eventually=some_node_passes, **MULTISET).verdict is Verdict.HOLDS
+    violation = explore(Blinker, 1, eventually_always=some_node_passes, **MULTISET).violation
+    assert violation.schedule == "loop: n1!Tick n1!Tick"

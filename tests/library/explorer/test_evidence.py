@@ -225,7 +225,7 @@ def test_a_goal_that_is_reached_just_at_a_limit_holds(target, states):
 
 
 def test_only_a_limit_that_was_set_is_reported():
-    assert explore(Counter, 4, states=5_001).why == "the limit of 5,001 states was reached"
+    assert explore(Counter, 4, states=5_001).why.startswith("the limit of 5,001 states was reached")
 
 
 def test_a_goal_needs_no_completed_call():

@@ -83,7 +83,8 @@ def test_every_result_has_a_one_line_repr():
     assert [repr(result) for result in results] == [
         "Exploration(holds: all 4 states, 3 steps deep; timers=3 cut runs short; every handler ran)",
         "Exploration(inconclusive: 4 states, 3 steps deep; the depth limit of 3 was reached)",
-        "Exploration(inconclusive: 100 states, 99 steps deep; the limit of 100 states was reached)",
+        "Exploration(inconclusive: 100 states, 99 steps deep; the limit of 100 states was reached. "
+        "The attribute Counter.count keeps growing. Give it a maximum, or limit the runs with timers= or prunes=)",
         'Exploration(broken: the invariant "stays below" does not hold, after 4 steps; 4 states)',
         "Exploration(holds: five reached; 6 states, 5 steps deep; every handler ran)",
         "Exploration(broken: the moon can't be reached; all 25 states, 4 steps deep; "  # 1 + 3 * 8
@@ -140,7 +141,7 @@ def test_memory_is_bounded():
 
     result = explore(Hoards, 2, memory=60_000_000)
     assert result.verdict is Verdict.INCONCLUSIVE
-    assert result.why == "the memory limit of 60 MB was reached"
+    assert result.why.startswith("the memory limit of 60 MB was reached. The attribute Hoards.")
 
 
 UNDER_ULIMIT = """
@@ -161,7 +162,7 @@ print(explore(election.Election, 3, timers=6, crashes=3, states=100_000_000).why
 def test_a_search_under_ulimit_returns_a_result_instead_of_crashing():
     command = [sys.executable, "-c", UNDER_ULIMIT, str(SUPPORT)]
     process = subprocess.run(command, capture_output=True, text=True, check=True)
-    assert process.stdout == "the memory limit set by ulimit -v was nearly reached\n"
+    assert process.stdout.startswith("the memory limit set by ulimit -v was nearly reached")
 
 
 def test_invalid_options_are_rejected():
@@ -420,7 +421,7 @@ from ds101 import Call, explore
 from gallery import commit, election, lock, paxos, published, register
 
 def show(result):
-    print(result, result.transitions, result.handler_runs, *map(repr, [result.violation, *result.reached.values()]))
+    print(result.transitions, result.handler_runs, *map(repr, [result, result.violation, *result.reached.values()]))
 
 show(explore(paxos.WithoutPromiseCheck, 3, invariants=paxos.at_most_one_value_is_chosen, timers=2))
 show(explore(election.Election, 3, goals=election.a_leader_is_elected, timers=2, crashes=1,

@@ -467,7 +467,7 @@ def test_an_attribute_can_hold_plain_data(context, value):
         (threading, "a module"),
         ((number for number in ()), "a generator"),
         ([1, {"key": (lambda: None,)}], "a function"),
-        (Entry(1, threading.Lock()), "a lock"),
+        (Entry(1, threading.Lock()), "a lock inside an Entry"),
         (Ponger.answer, "a function"),
     ],
 )

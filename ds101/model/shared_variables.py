@@ -1,7 +1,7 @@
 """The places outside a node's state in which the user's code can keep a value from one call to the next.
 
 These are globals, closure variables, default arguments, the attributes of classes, functions and global objects, and
-the collections inside any of them. `code_transfer.walk` finds values, but the model checker also has to replace them.
+the collections inside any of them. `code_transfer.walk` finds values, but the runtimes also have to replace them.
 
 >>> def remember(item, seen=[]):
 ...     seen.append(item)
@@ -77,6 +77,14 @@ class Variable:
 def entries(contents: Contents) -> Iterable[tuple[Any, Any]]:
     """Return the keys or indexes of a variable's contents, with their values. A set has none."""
     return contents.items() if isinstance(contents, dict) else enumerate(contents) if type(contents) is list else ()
+
+
+def are_equal(first: Contents, second: Contents) -> bool:
+    """Return whether two contents of a variable are the same."""
+    try:
+        return bool(first == second)
+    except Exception:  # Items are compared only if they are different objects. NumPy's arrays then raise.
+        return False
 
 
 def is_special(key: Any) -> bool:
