@@ -17,6 +17,7 @@ To learn how it works, read the first five files in order.
 - event_buffer.py       the recorded events
 - stdout_prefix.py      node names in front of printed output
 - determinism.py        a check that a run depends only on its seed
+- shared_memory.py      a check that the nodes do not communicate through a variable
 - replayable_engine.py  the engine with a lock and a journal, for the live view
 - journal.py            the faults and calls of a run, from which it can be replayed
 - journal_script.py     the journal as a Python script

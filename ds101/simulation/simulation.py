@@ -31,6 +31,7 @@ from ds101.errors import Mistake
 from ds101.model.arguments import check_function, check_seconds
 from ds101.model.node import Node
 from ds101.simulation.replayable_engine import ReplayableEngine
+from ds101.simulation.shared_memory import SharedMemoryCheck
 from ds101.simulation.storm_limits import StormLimits
 from ds101.units import Seconds
 from ds101.world import World
@@ -66,7 +67,8 @@ class Simulation(World):
         most_bytes: The total size of messages after which a method that waits raises `TooMuchSentError`.
 
     Raises:
-        Mistake: If an argument is invalid.
+        Mistake: If an argument is invalid. A method that waits raises it if the run depends on a variable that the
+            nodes share, such as a class attribute that they change.
         LaunchError: If there are more than 2,000 nodes.
         NodeError: If a node's `start` raises an exception.
     """
@@ -89,10 +91,19 @@ class Simulation(World):
         latency_range = interval(latency)
         self._watched = watched_names(watch, classes.values())
         limits = StormLimits(most_events, most_bytes)
-        self._simulated = ReplayableEngine(classes, seed, latency_range, trace_limit, self._watched, limits)
+        new_engine = partial(ReplayableEngine, classes, seed, latency_range, trace_limit, self._watched, limits)
+        self._simulated = new_engine()
+        self._shared_memory = SharedMemoryCheck(self._simulated, new_engine)
+        self._simulated.after_running = self._shared_memory.check_now_and_then
         self._engine = self._simulated  # `World` knows this object only as an `Engine`.
         self._simulated.start()
         self._engine.check()
+        self._simulated.after_running()
+
+    def __exit__(self, kind: object, error: object, trace: object) -> None:
+        super().__exit__(kind, error, trace)
+        if kind is None:
+            self._shared_memory.check()
 
     @property
     def now(self) -> Seconds:

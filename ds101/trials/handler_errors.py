@@ -31,6 +31,8 @@ class TrialSimulation(Simulation):
             super().__init__(*arguments, **options)
         except NodeError as error:
             self._simulated.network.pending_errors.add(error)
+        # Nobody sees the replies before the trial ends, so checking for shared memory once at its end is enough.
+        self._simulated.after_running = lambda: None
 
 
 def has_handler_error(run: Run) -> bool:
