@@ -20,6 +20,7 @@ Recording and analyzing a run:
 - trials/             reproducible runs with workloads and fault schedules
 - canonical/          a canonical form for comparing and hashing states
 - replay_line.py      the line of code in a report that repeats its run
+- pytest_plugin.py    the whole report of a failure in pytest's output
 - shrink.py           minimization of failing inputs
 
 Infrastructure and course material:

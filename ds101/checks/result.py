@@ -136,6 +136,9 @@ class CheckResult:
         """Return the report as plain text: the statement, what happened, the picture, the replay line and the hint."""
         return text_of(self)
 
+    def __ds101_failure__(self) -> str:
+        return self.text() if self.verdict is Verdict.BROKEN else ""
+
     def _repr_html_(self) -> str:
         return html_of(replace(self, hint="") if self.has_stock_hint else self)
 

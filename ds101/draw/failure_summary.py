@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import chain
 
 from ds101.draw.build_diagram import diagram_model
 from ds101.draw.causal_slice import causal_slice, steps_reached, with_step_counts
-from ds101.draw.diagram import DiagramModel
+from ds101.draw.diagram import DiagramModel, Step
 from ds101.draw.picture import Draw, Picture
 from ds101.draw.row import SUMMARY, Row
 from ds101.draw.selection import Item, is_quiet_start, select
@@ -24,6 +25,8 @@ from ds101.text import duration, truncate
 SHORT_RUN = 30  # A run of up to this many steps is listed in full.
 MAX_UNABRIDGED = 300  # Even a short run is abridged if its faults, calls and steps add up to more than this.
 MAX_LINES = 18  # The number of lines for a longer run.
+MAX_REQUESTS = 12  # The number of the clients' requests that a longer run shows in addition to those lines.
+WHOLE_RUN_ADVICE = "… some requests are not shown; trace.text(at_most=None, fold=False) lists the whole run …"
 MAX_DRAWN = 40  # The maximum number of steps in the diagram.
 COLUMN_SEPARATOR = "   "
 MAX_EVENT_WIDTH = 46  # A longer description pushes its changes to the right, and does not widen the column.
@@ -38,24 +41,43 @@ def steps_of(trace: Events, at_most: int | None = None, *, pinned: Mapping[str, 
         at_most: The maximum number of lines, apart from those of pinned steps and of the `final_steps`. By default, a
             run of up to 30 steps has no limit, and a longer one gets 18 lines.
         pinned: The steps that must not be omitted. Each is given by the ID of the event that triggers it, with a
-            remark to show next to it, which may be empty.
+            remark to show next to it, which may be empty. By default, they are the clients' last 12 requests.
 
     Returns:
         Every step of a short run, or the last steps of a long run and those that led to them. Each is a string that
         also has the step's `number` and its columns as attributes.
     """
     model = diagram_model(trace, in_report=True)
+    requests = _requests(trace) if pinned is None and at_most is None else []
     pinned = pinned or {}
+    advice = []
     if at_most is None and last_step(trace) <= SHORT_RUN and len(model.steps) <= MAX_UNABRIDGED:
         items = select(model, folded=False, pinned=trace.step_numbers).items
     else:
-        kept = {*pinned, *final_steps(trace)}
+        kept = {*pinned, *final_steps(trace), *chain.from_iterable(requests[-MAX_REQUESTS:])}
         items = select(model, pinned=kept).items
         limit = MAX_LINES if at_most is None else at_most
         items = causal_slice(items, limit, lambda item: len(_lines([item], model)), kept)
         items = with_step_counts(items, trace)
+        shown = {item.head.id for item in items if isinstance(item, Step)}
+        if any(shown.isdisjoint(request) for request in requests):
+            advice.append(Row(WHOLE_RUN_ADVICE, kind=SUMMARY))
     lines = _tidied(_lines(items, model), model)
-    return tuple(_rows(lines, trace, pinned))
+    return (*_rows(lines, trace, pinned), *advice)
+
+
+def _requests(trace: Events) -> list[list[str]]:
+    """Return the IDs of the events in which each client's call begins, and its request arrives or is lost."""
+    requests: dict[str, list[str]] = {}
+    request_of_send: dict[str, list[str]] = {}
+    for event in trace.events:
+        if event.kind == "invoke":
+            requests[event.id] = [event.id]
+        elif event.kind == "send" and event.cause in requests:
+            request_of_send[event.id] = requests[event.cause]
+        elif event.kind in ("deliver", "drop") and event.cause in request_of_send:
+            request_of_send[event.cause].append(event.id)
+    return list(requests.values())
 
 
 def last_step(trace: Events) -> int:

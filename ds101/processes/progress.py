@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from time import monotonic
@@ -116,7 +116,7 @@ class _Html(str):
         return str(self)
 
 
-def track(items: Iterable[T], description: str, console: Any = None) -> Iterator[T]:
+def track(items: Iterable[T], description: str, console: Any = None) -> Generator[T, None, None]:
     """Yield the items. If that takes a while, show a progress line with a description and the number so far."""
     began = monotonic()
     with ProgressLine(console) as progress:

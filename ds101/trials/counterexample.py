@@ -17,8 +17,6 @@ from ds101.checks.result import CheckResult
 from ds101.draw import picture_of, steps_of
 from ds101.errors import Mistake
 from ds101.history import History
-from ds101.processes.progress import track
-from ds101.replay_line import replay_line
 from ds101.trace import Trace
 from ds101.trials.arguments import check_count, check_number, invalid
 from ds101.trials.evaluation import Check, evaluate, trial_check
@@ -26,7 +24,7 @@ from ds101.trials.evidence import Evidence, evidence_of
 from ds101.trials.fault_timeline import Span
 from ds101.trials.ordering import ordering_of, replayed_ordering
 from ds101.trials.reductions import ANY_SIZE, ShrinkRules, check_rules
-from ds101.trials.search import first_failure
+from ds101.trials.search import first_failure, replay_line_for
 from ds101.trials.shrink_budget import MAX_RUNS, ShrinkBudget
 from ds101.trials.shrinking import Shown, Shrinker, whole_trace
 from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial, trial_from
@@ -135,9 +133,7 @@ class Counterexample:
         if self.nodes is None or self.check is None:  # It was constructed directly, so the user must supply both.
             replay_code = f"Counterexample.replay({self.line()!r}, nodes, check)"
         else:
-            options = {"allow_exceptions": True} if self.allow_exceptions else {}
-            arguments = (self.line(), self.nodes, self.check)
-            replay_code = replay_line("ds101.trials", "Counterexample.replay", *arguments, **options)
+            replay_code = replay_line_for(self.line(), self.nodes, self.check, self.allow_exceptions)
         answer = self.answer if self else self._answer_with_evidence()
         trace = self.run.trace
         if self.trial.script is not None and isinstance(answer.evidence, Span):
@@ -259,6 +255,9 @@ class Counterexample:
     def __str__(self) -> str:
         return self.text()
 
+    def __ds101_failure__(self) -> str:
+        return self.text() if self else ""
+
 
 def shrink_failure(
     trial: Trial,
@@ -331,9 +330,7 @@ def reproduce_in_simulation(
     check_failing_trial(trial, nodes)
     check_count("seeds", seeds, 1)
     trials = (replace(trial, seed=seed) for seed in range(seeds))
-    result = first_failure(
-        nodes, check, track(trials, "searching in the simulation"), allow_exceptions=allow_exceptions
-    )
+    result = first_failure(nodes, check, trials, allow_exceptions=allow_exceptions)
     if result.trial is None:
         return None
     return Counterexample.of(

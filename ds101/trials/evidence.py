@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ds101.event import Event
+from ds101.history import Operation
 from ds101.text import counted, join_names
 from ds101.trials.fault_actions import FaultKindName, action_of
 from ds101.trials.fault_timeline import LinkFault, fault_of
@@ -42,6 +43,8 @@ class Evidence:
         abandoned: The number of trials that ended in a message storm.
         inconclusive: The number of other trials for which the check was inconclusive.
         exceptions: The number of trials that ended early with an error in a handler.
+        requests: The types of the requests that clients sent.
+        answered: Those of the types of which at least one request received a reply.
     """
 
     trials: int = 0
@@ -54,6 +57,13 @@ class Evidence:
     abandoned: int = 0
     inconclusive: int = 0
     exceptions: int = 0
+    requests: tuple[str, ...] = ()
+    answered: tuple[str, ...] = ()
+
+    @property
+    def unanswered(self) -> tuple[str, ...]:
+        """The types of request that were sent but never received a reply."""
+        return tuple(name for name in self.requests if name not in self.answered)
 
     @property
     def missing_faults(self) -> tuple[str, ...]:
@@ -73,6 +83,8 @@ class Evidence:
             abandoned=self.abandoned + other.abandoned,
             inconclusive=self.inconclusive + other.inconclusive,
             exceptions=self.exceptions + other.exceptions,
+            requests=_distinct([*self.requests, *other.requests]),
+            answered=_distinct([*self.answered, *other.answered]),
         )
 
     def __str__(self) -> str:
@@ -95,6 +107,11 @@ class Evidence:
             return (
                 f"The clients made {counted(self.operations, 'call')}, but no call completed. "
                 "Make the nodes reply, or give the calls a longer timeout."
+            )
+        if self.unanswered:
+            return (
+                f"No {join_names(self.unanswered, 'or')} request completed in any run. "
+                "Make the nodes reply, give the calls a longer timeout, or run more trials."
             )
         if not self.steps:
             return "No handler ran. Give the clients operations, or send a message or set a timer in start."
@@ -137,21 +154,27 @@ def evidence_of(trial: Trial, run: Run) -> Evidence:
             steps += event.node in run.classes
         elif event.kind != "send" and (kind := _injected_fault(event)):
             faults[kind.value] += 1
-    replies = [operation.reply for operation in run.history if operation.outcome == "ok"]
+    completed = [operation for operation in run.history if operation.outcome == "ok"]
     if trial.script is not None:  # A redirect completes nothing.
-        replies = list(filter(trial.script.is_reply, replies))
+        completed = [operation for operation in completed if trial.script.is_reply(operation.reply)]
     scheduled = (action_of(step.verb).kind for step in trial.faults.steps)
     return Evidence(
         trials=1,
         operations=len(run.history),
-        completed=len(replies),
+        completed=len(completed),
         steps=steps,
         faults=dict(sorted(faults.items())),
         declared_faults=_distinct([*trial.declared.fault_kinds, *filter(None, scheduled)]),
         effective_faults=_distinct(kind for kind in faults if kind not in NETWORK_KINDS or _affects_message(run, kind)),
         abandoned=int(run.error is not None and not has_handler_error(run)),
         exceptions=int(has_handler_error(run)),
+        requests=_request_types(run.history),
+        answered=_request_types(completed),
     )
+
+
+def _request_types(operations: Iterable[Operation]) -> tuple[str, ...]:
+    return _distinct({type(operation.request).__name__ for operation in operations})
 
 
 def _injected_fault(event: Event) -> FaultKindName | None:

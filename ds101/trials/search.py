@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from contextlib import closing
 from dataclasses import dataclass, field, replace
+from functools import partial
 
+from ds101.checks.render import text_of
 from ds101.checks.result import CheckResult, inconclusive
 from ds101.errors import Inconclusive, Mistake
+from ds101.model.crashes import crash_in, reject_unsupported_value
 from ds101.model.known_names import KnownNames, deferring_unknown_names
+from ds101.processes.progress import track
+from ds101.replay_line import replay_line
+from ds101.text import counted
 from ds101.trials.arguments import invalid
 from ds101.trials.evaluation import Check, evaluate, trial_check
 from ds101.trials.evidence import Evidence, evidence_of
@@ -19,11 +26,14 @@ from ds101.verdict import Verdict
 __all__ = ["Check", "Found", "first_failure"]
 
 TRIALS_REMEDY = "Pass a list of trials, or call a generator, as in TrialGenerator(system, 100)(Random(1))."
+SHRINKING_ADVICE = "To see the steps of a shorter run, print Counterexample.of(found.trial, nodes, check)."
 
 
 @dataclass(frozen=True)
 class Found:
     """The result of `first_failure`. Like a `CheckResult`, it is true if the check held, and raises if inconclusive.
+
+    If a trial failed, `str` gives the property, the reason and a line that replays the trial.
 
     Attributes:
         tried: The number of trials that ran.
@@ -31,12 +41,14 @@ class Found:
         answer: The result for that trial. If no trial failed, it is the reason that the search is inconclusive, or
             else the result for the first trial that passed.
         evidence: What the trials exercised.
+        replay_line: A function that returns the code that replays the trial that failed.
     """
 
     tried: int
     trial: Trial | None
     answer: CheckResult
     evidence: Evidence = field(default_factory=Evidence)
+    replay_line: Callable[[], str] = field(default=str, compare=False, kw_only=True)
 
     @property
     def verdict(self) -> Verdict:
@@ -52,17 +64,33 @@ class Found:
         summary = f"{self.verdict.value} after {self.tried} trial{'' if self.tried == 1 else 's'}"
         if self.verdict is Verdict.HOLDS:
             return f"<{summary}: {self.evidence}>"
-        if self.verdict is Verdict.INCONCLUSIVE or isinstance(self.answer.rule, NoError):
-            return f"<{summary}: {' '.join(self.answer.headline.split())}>"
-        return f"<{summary}>"
+        is_about_check = self.verdict is Verdict.BROKEN and not isinstance(self.answer.rule, NoError)
+        statement = self.answer.first_line if is_about_check else ""
+        explanation = " ".join(f"{statement} {self.answer.headline}".split())
+        return f"<{summary}: {explanation}>" if explanation else f"<{summary}>"
+
+    def __str__(self) -> str:
+        return self.__ds101_failure__() or repr(self)
+
+    def __ds101_failure__(self) -> str:
+        if self.verdict is not Verdict.BROKEN:
+            return ""
+        report = text_of(replace(self.answer, looked=counted(self.tried, "trial"), replay=self.replay_line()))
+        return f"{report}\n  {SHRINKING_ADVICE}"
+
+
+def replay_line_for(line: str, nodes: Nodes, check: Check, allow_exceptions: bool) -> str:
+    """Return the code that replays an encoded trial and checks it again."""
+    options = {"allow_exceptions": True} if allow_exceptions else {}
+    return replay_line("ds101.trials", "Counterexample.replay", line, nodes, check, **options)
 
 
 def first_failure(nodes: Nodes, check: Check, trials: Iterable[Trial], *, allow_exceptions: bool = False) -> Found:
     """Run trials until one fails the check, or until a handler raises an exception, gets stuck or is missing.
 
-    The result is inconclusive if the trials tested nothing, for example because no call completed or none of the
-    declared faults occurred. It is also inconclusive if a trial ends in a `MessageStorm`, or if the check is
-    inconclusive for a trial that gave it something to check.
+    The result is inconclusive if the trials tested nothing, for example because one type of request never completed or
+    none of the declared faults occurred. It is also inconclusive if a trial ends in a `MessageStorm`, or if the check
+    is inconclusive for a trial that gave it something to check.
 
     Args:
         nodes: A node class, or classes by name.
@@ -76,28 +104,37 @@ def first_failure(nodes: Nodes, check: Check, trials: Iterable[Trial], *, allow_
 
     Raises:
         Mistake: If an argument or a trial is invalid, if the check returns something else, or if the check or a fault
-            names a node or a client that is in none of the trials.
+            names a node or a client that is in none of the trials. Also if a node keeps a value that cannot be copied,
+            or if a run depends on a variable that the nodes share.
     """
     tally = _Tally(trial_check(check, allow_exceptions))
     if not isinstance(trials, Iterable):
         raise Mistake(f"trials must be an iterable of trials, but it is a {type(trials).__name__}. {TRIALS_REMEDY}")
     node_names: set[str] = set()
     client_names: set[str] = set()
-    with deferring_unknown_names() as unmatched:
-        for index, trial in enumerate(trials):
+    with deferring_unknown_names() as unmatched, closing(track(trials, "searching for a failure")) as tracked:
+        for index, trial in enumerate(tracked):
             if not isinstance(trial, Trial):
                 raise invalid(f"trials[{index}]", trial, TRIALS_REMEDY)
             run = trial.run(nodes)
+            if not allow_exceptions:
+                reject_unsupported_value(crash_in(run.error))
             if isinstance(trials, GeneratedTrials):
                 trials.observe(run)
             answer = tally.add(trial, run)
             if answer.verdict is Verdict.BROKEN:
-                return Found(index + 1, _on_its_own(trial), answer, tally.evidence)
+                failing = _on_its_own(trial)
+                line = partial(_replay_line_of, failing, nodes, check, allow_exceptions)
+                return Found(index + 1, failing, answer, tally.evidence, replay_line=line)
             node_names.update(run.classes)
             client_names.update(trial.clients, (operation.client for operation in run.history))
     for role, name in sorted(unmatched, key=str):
         KnownNames(tuple(node_names), tuple(client_names)).check(role, name)
     return Found(tally.evidence.trials, None, tally.conclusion(), tally.evidence)
+
+
+def _replay_line_of(trial: Trial, nodes: Nodes, check: Check, allow_exceptions: bool) -> str:
+    return replay_line_for(trial.line(), nodes, check, allow_exceptions)
 
 
 def _on_its_own(trial: Trial) -> Trial:

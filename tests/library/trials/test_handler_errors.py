@@ -107,7 +107,7 @@ def test_the_check_is_not_applied_to_a_run_that_an_error_ended():
 
 
 def test_allowed_exceptions_are_counted():
-    found = first_failure(Stack, always, [trial_of(Push(1)), trial_of(Pop())], allow_exceptions=True)
+    found = first_failure(Stack, always, [trial_of(Push(1), Pop()), trial_of(Pop())], allow_exceptions=True)
     assert found
     assert repr(found).endswith("; 1 trial ended by an exception>")
     assert first_failure(Stack, always, [trial_of(Pop())], allow_exceptions=True).verdict is Verdict.INCONCLUSIVE
