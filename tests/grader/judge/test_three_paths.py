@@ -8,6 +8,7 @@ from contextlib import contextmanager
 
 import nbformat
 import pytest
+import runtime_programs
 from few_trials import call_with_few_trials
 from generated_programs import PROGRAMS_FOR_ALL_FEATURES, behavior, program
 from kernels import Notebook
@@ -22,6 +23,7 @@ from autograder.judge.solution import make_stubs, read_solution
 from autograder.mutants import parts_of
 from ds101 import Simulation
 from ds101.labs import judge
+from ds101.labs.any_design import accepting_any_design
 from ds101.labs.checking.export_solution import MIME, serialize_solution
 from ds101.labs.lab06 import Read, Write
 
@@ -246,3 +248,14 @@ def test_an_object_inside_a_node_follows_the_same_rules_in_the_judge(statement, 
     grade = judge_question(Question("check", "lab05", ("LamportClock",), 4, 1, 1), solution, Limits())
     assert grade.points == points
     assert ("A node can't change LamportClock.STEPS" in grade.text) == (points == 0)
+
+
+@pytest.mark.in_make_test("0")
+@pytest.mark.in_ci("0", "4")
+@pytest.mark.parametrize("seed", range(runtime_programs.PROGRAMS_FOR_ALL_VALUES))
+def test_a_script_of_calls_and_crashes_gets_the_same_replies_through_the_judge(seed):
+    generated = runtime_programs.program(seed)
+    store, solution = export(generated.source, "lab06")
+    expected = runtime_programs.behavior_in(Simulation, store, generated.script).replies
+    with stub_of(solution, "lab06", "Store") as stub, accepting_any_design(), Simulation(stub, n=2) as world:
+        assert runtime_programs.follow_script(world, generated.script) == expected
