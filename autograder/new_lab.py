@@ -14,6 +14,7 @@ from ds101.labs import own_labs
 from ds101.notebooks.sources import sources
 
 TEMPLATES = Path(__file__).with_name("lab_template")
+MODULES = ("__init__", "given", "scenarios", "stages", "properties", "lab")
 NAME = re.compile(r"(?:lab(?P<number>[0-9]+)-)?(?P<words>[a-z]+(?:-[a-z]+)*)")
 MAX_NAME_LENGTH = 40
 
@@ -26,8 +27,7 @@ def create_lab(root: Path, name: str) -> Iterator[Path]:
     """
     lab, words = _choose_name(root, name)
     targets = {
-        "given": root / own_labs.SPECIFICATIONS / lab / "__init__.py",
-        "lab": root / own_labs.SPECIFICATIONS / lab / "lab.py",
+        **{module: root / own_labs.SPECIFICATIONS / lab / f"{module}.py" for module in MODULES},
         "solution": root / own_labs.SOLUTIONS / f"{lab}_{words.replace('-', '_')}.py",
         "mutants": root / own_labs.MUTANTS / lab / "__init__.py",
     }

@@ -42,7 +42,9 @@ MODULES: dict[str, str] = {
     "ds101.labs.worlds": "ds101.labs.stages",
     "ds101.trials.inject_faults": "ds101.trials.fault_actions",
     "ds101.world.gc_pause": "ds101.gc_pause",
-    "ds101.labs.lab13.harness.forced_election": "ds101.labs.lab13.harness.former_commands",
+    "ds101.labs.lab04.harness.backend": "ds101.labs.lab04.harness",
+    "ds101.labs.lab09.harness.gateway": "ds101.labs.lab09.harness",
+    "ds101.labs.lab13.harness.forced_election": "ds101.labs.lab13.harness",
     "ds101.checks.answer": "ds101.checks.result",
     "ds101.checks.search": "ds101.checks.linearizability.search",
     "ds101.checks.search_operations": "ds101.checks.linearizability.operations",
@@ -102,6 +104,8 @@ MODULES: dict[str, str] = {
     "ds101.course_progress": "ds101.student_copy.progress",
     "ds101.course_upgrade": "ds101.student_copy.upgrade",
 }
+# The modules that have absorbed their submodules.
+FORMER_PACKAGES = {current for old, current in MODULES.items() if old.rpartition(".")[0] == current}
 # Maps "module.old_name" to "module.current_name". The module on the left may have an old path or a current one.
 ATTRIBUTES: dict[str, str] = {
     "ds101.debugger.values.readable": "ds101.model.stable_text.stable_repr",
@@ -237,7 +241,7 @@ class Finder:
             spec = ModuleSpec(name, loader, origin=real_spec.origin)
             spec.submodule_search_locations = real_spec.submodule_search_locations
             return spec
-        if not _aliases_in(name):
+        if not (_aliases_in(name) or name in FORMER_PACKAGES):
             return None
         package = import_module(name.rpartition(".")[0])  # not `path`, which pytest sets differently for packages
         if (own_spec := PathFinder.find_spec(name, package.__path__)) and own_spec.origin:
@@ -252,6 +256,8 @@ class AliasingLoader(SourceFileLoader):
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
         _add_aliases(module, module.__name__)
+        if module.__name__ in FORMER_PACKAGES:
+            module.__path__ = []  # Without this, Python would not even look for the former submodules.
 
 
 class MovedModuleLoader:

@@ -130,7 +130,7 @@ dead_backend()
 #
 # ```python
 # from ds101 import Simulation
-# from ds101.labs.lab04.harness.backend import Backend
+# from ds101.labs.lab04.harness import Backend
 #
 # world = Simulation({"n1": Balancer, "n2": Backend, "n3": Backend})  # The balancer must be n1.
 # world.crash("n2")

@@ -462,7 +462,7 @@ kill_primaries(RecoveringReplica, ["Ada", "Bob", "Eve", "Joe"])
 #
 # ```python
 # from ds101 import Call, Simulation
-# from ds101.labs.lab09.harness.gateway import Perform
+# from ds101.labs.lab09.harness import Perform
 # from ds101.labs.lab09.stages import cluster_of
 #
 # nodes = cluster_of(RecoveringReplica, {"SERVERS": ("n3", "n4", "n5")})

@@ -162,7 +162,7 @@ def _named_requirements(statement: ast.stmt, requirements: set[str]) -> str:
 
 
 def _functions_in(path: Path, module: ast.Module) -> Iterator[_Function]:
-    if path.parent.name == "scenarios" or path.name in ("given.py", "pictures.py"):
+    if path.parent.name == "scenarios" or path.stem in ("scenarios", "given", "pictures"):
         return
     for node in ast.walk(module):
         if isinstance(node, ast.FunctionDef):

@@ -5,7 +5,7 @@ checks run on their computers. A solution may therefore use nothing from a lab's
 part. This is an inspection of the solution's code, so a thorough rewrite gets past it.
 
 >>> def encode(message):
-...     from ds101.labs.lab01.harness.reference_parts import frame
+...     from ds101.labs.lab01.harness import frame
 ...     return frame(message)
 >>> borrowed_by(encode, "lab01")
 'uses ds101.labs.lab01.harness'
@@ -38,14 +38,14 @@ CHECKING_ROLES = ("harness", "analysis", "properties", "scenarios", "stages", "p
 # together. `tests/library/labs/test_no_import_solves_a_task.py` looks for code that is missing here.
 WORKING_PARTS: dict[str, tuple[tuple[str, ...], ...]] = {
     "lab01": (
-        ("ds101.labs.lab01.harness.reference_parts:reference_encode", "ds101.labs.lab01.harness.reference_parts:frame"),
-        ("ds101.labs.lab01.harness.reference_parts:ReferenceDecoder",),
+        ("ds101.labs.lab01.harness:reference_encode", "ds101.labs.lab01.harness:frame"),
+        ("ds101.labs.lab01.harness:ReferenceDecoder",),
     ),
-    "lab05": (("ds101.labs.lab05.harness.clock_nodes:next_vector",),),
-    "lab06": (("ds101.labs.lab06.harness.nodes:ErraticService",),),
-    "lab07": (("ds101.labs.lab07.harness.nodes:RoundRobinCoordinator",),),
-    "lab12": (("ds101.labs.lab12.harness.scripted_peers:HarnessPeer",),),
-    "lab13": (("ds101.labs.lab13.harness.follower_model:FollowerModel",), ("ds101.labs.lab13.harness.peers:Rival",)),
+    "lab05": (("ds101.labs.lab05.harness:next_vector",),),
+    "lab06": (("ds101.labs.lab06.harness:ErraticService",),),
+    "lab07": (("ds101.labs.lab07.harness:RoundRobinCoordinator",),),
+    "lab12": (("ds101.labs.lab12.harness:HarnessPeer",),),
+    "lab13": (("ds101.labs.lab13.harness:FollowerModel",), ("ds101.labs.lab13.harness:Rival",)),
 }
 # Code outside the labs that earns points. It is short, or a chapter teaches it, so students may write it again.
 NOT_IMPORTABLE = {

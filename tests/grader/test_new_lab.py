@@ -42,7 +42,7 @@ def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
             outputs[command] = result.stdout
     assert re.search(r"volatile counter.*survived", outputs["python -m autograder.mutants lab50  # fails"])
     assert re.search(r"test\b.*\b7\b.*\b7\b", outputs["ds101 grade lab50"])
-    assert sum(len(path.read_text(encoding="utf-8").splitlines()) for path in clone.glob("my-labs/**/*.py")) < 150
+    assert sum(len(path.read_text(encoding="utf-8").splitlines()) for path in clone.glob("my-labs/**/*.py")) < 175
 
     (bundle,) = clone.glob("dist/*/")
     assert not [path for path in bundle.rglob("*") if path.is_file() and b'storage["issued"]' in path.read_bytes()]

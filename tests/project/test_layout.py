@@ -11,13 +11,14 @@ from pathlib import Path
 import pytest
 
 import ds101
+import ds101.labs
 
 LIBRARY = Path(ds101.__file__).parent
 PACKAGES = [init.parent for top in (LIBRARY, LIBRARY.with_name("autograder")) for init in top.rglob("__init__.py")]
 
 
 # All labs have the same anatomy, which ds101/labs/__init__.py and autograder/mutants/__init__.py describe.
-OF_ONE_LAB = re.compile(r"(labs/lab\d\d/\w+|mutants/lab\d\d)$")
+OF_ONE_LAB = re.compile(r"(labs/lab\d\d(/\w+)?|mutants/lab\d\d)$")
 INDEXED = [package for package in PACKAGES if not OF_ONE_LAB.search(package.as_posix())]
 
 
@@ -35,6 +36,28 @@ def test_a_package_docstring_lists_its_files(package):
     assert not {name for name in named if name.endswith(".py") and not matching(existing, name)}, (
         "these files do not exist"
     )
+
+
+# Each module of a lab imports only from those with a higher number.
+ANATOMY = {
+    "lab": 2,
+    "pictures": 2,
+    "properties": 3,
+    "stages": 4,
+    "analysis": 5,
+    "scenarios": 6,
+    "harness": 7,
+    "given": 8,
+}
+
+
+@pytest.mark.parametrize("lab", sorted(LIBRARY.glob("labs/lab[0-9][0-9]")), ids=lambda lab: lab.name)
+def test_a_lab_has_the_documented_anatomy(lab):
+    for path in set(lab.rglob("*.py")) - {lab / "__init__.py"}:
+        role = path.relative_to(lab).parts[0].removesuffix(".py")
+        assert f"`{role}`" in ds101.labs.__doc__
+        imported = re.findall(rf"from ds101\.labs\.{lab.name}(?:\.| import )(\w+)", path.read_text(encoding="utf-8"))
+        assert all(ANATOMY[other] > ANATOMY[role] for other in set(imported) - {role}), path
 
 
 # A section that is about one folder names its files without repeating the folder.

@@ -56,7 +56,7 @@ def short_growth_trials():
     lengths = {"FEW_REQUESTS": 60, "MANY_REQUESTS": 120}
     with (
         patch.multiple("ds101.labs.lab13.scenarios.systems", **lengths, MEASURED_REQUESTS=40),
-        patch.multiple("ds101.labs.lab13.properties.task4_snapshots", **lengths),
+        patch.multiple("ds101.labs.lab13.properties", **lengths),
         patch("autograder.judge.evasion_check.evasion.is_due", lambda: next(numbers) in LATE_HANDLER_RUNS),
     ):
         yield

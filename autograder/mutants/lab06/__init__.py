@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from autograder.mutants import listed
-from ds101.labs.lab06.properties.task3_lease_holder import system_fencing, system_liveness
+from ds101.labs.lab06.properties import system_fencing, system_liveness
 
 FENCING, DURABILITY = "no write from the past", "what is written stays"
 EXCLUSION, TOKENS = "one holder at a time", "a higher token each turn"

@@ -23,7 +23,7 @@ TARGETED = [
         "slow worker: each task takes most of the time that the whole job has",
         {
             READ: (
-                "from ds101.labs.lab07.scenarios.systems import deadline\n"
+                "from ds101.labs.lab07.scenarios import deadline\n"
                 "        limit = deadline(self.TASK_TIMEOUT, self.SPLITS + self.PARTS, len(self.workers))\n"
                 "        if str(task) not in self.storage:\n"
                 "            self.storage[str(task)] = task\n"

@@ -2,11 +2,6 @@
 
 System model: one node, which never crashes. No message is lost or duplicated. Several guards may open the same room,
 and visitors enter one at a time through a single turnstile.
-
-- given.py       the messages that students import
-- lab.py         the lab's part and its property
-- stages.py      the trials
-- properties.py  the check
 """
 
 from typing import TYPE_CHECKING

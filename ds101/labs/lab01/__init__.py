@@ -2,14 +2,6 @@
 
 System model: processes on one machine, connected by TCP. Bytes arrive unchanged and in order, but a stream may be split
 or joined at any point, delayed, or cut off. A peer may crash, stop reading or writing, or send arbitrary bytes.
-
-- given.py           the size limit, exceptions and helper functions that students import
-- partial_socket.py  the socket that students' code receives
-- lab.py             the lab's parts and properties
-- pictures.py        the opening figure of the notebook
-- properties/        the graded checks
-- scenarios/         the test cases and their generators
-- harness/           scripted peers, a slicing relay, the reference parts, and the handling of timing noise
 """
 
 from typing import TYPE_CHECKING

@@ -2,13 +2,22 @@
 
 from ds101.labs.cases import judge_by_cases
 from ds101.labs.lab01.properties.task1_encode import frame_format, size_limit
-from ds101.labs.lab01.properties.task2_decoder import arbitrary_segmentation, multiple_frames, reassembly
-from ds101.labs.lab01.properties.task2_linear_time import linear_time
-from ds101.labs.lab01.properties.task2_malformed_input import length_validation, truncation_detection, utf8_validation
-from ds101.labs.lab01.properties.task3_exchange import complete_reply, complete_send, disconnect_detection
-from ds101.labs.lab01.properties.task3_timeouts import end_to_end_timeout
-from ds101.labs.lab01.properties.task4_idle_clients import idle_timeout
-from ds101.labs.lab01.properties.task4_server import echo_service, fault_isolation
+from ds101.labs.lab01.properties.task2_decoder import (
+    arbitrary_segmentation,
+    length_validation,
+    linear_time,
+    multiple_frames,
+    reassembly,
+    truncation_detection,
+    utf8_validation,
+)
+from ds101.labs.lab01.properties.task3_exchange import (
+    complete_reply,
+    complete_send,
+    disconnect_detection,
+    end_to_end_timeout,
+)
+from ds101.labs.lab01.properties.task4_server import echo_service, fault_isolation, idle_timeout
 from ds101.labs.specification import Lab
 
 LAB = Lab(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ds101.draw.picture import Picture
 from ds101.draw.segments import Box, Row, draw_stream
-from ds101.labs.lab01.scenarios.streams import Stream
+from ds101.labs.lab01.scenarios import Stream
 
 
 def two_readers() -> Picture:

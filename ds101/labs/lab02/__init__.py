@@ -4,15 +4,6 @@ System model: one server and a fixed set of clients, which do not crash and have
 Messages between the clients and the server may be lost, duplicated, reordered and delayed without bound, even past a
 restart, and the network may be partitioned in one or both directions. The server may pause or crash at any moment, even
 in the middle of a handler, and it restarts with its storage. Messages between a passenger and a client are reliable.
-
-- given.py     the messages and timers that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figure of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated, and the situations that they aim at
-- harness/     a relay that stands in for a client, and adapters for the student's nodes
-- analysis/    reference models of the server and the client, and the invariants for model checking
 """
 
 from typing import TYPE_CHECKING

@@ -7,9 +7,10 @@ from functools import partial
 
 from ds101.explorer import View
 from ds101.history import Call
+from ds101.labs.lab02 import scenarios
+from ds101.labs.lab02.analysis import checks
 from ds101.labs.lab02.given import SERVER, Cancel, Charge, Read, Request
-from ds101.labs.lab02.harness.nodes import Relay, inspectable, with_reliable_passengers
-from ds101.labs.lab02.scenarios import aims, systems
+from ds101.labs.lab02.harness import Relay, inspectable, with_reliable_passengers
 from ds101.labs.specification import Parts
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -17,13 +18,13 @@ from ds101.labs.stages.student_nodes import configured, measurable
 from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
 from ds101.trials.trial import Classes, Nodes, Settings
 
-SERVER_SHRINKING = ShrinkRules(simpler=systems.smaller_numbers)
+SERVER_SHRINKING = ShrinkRules(simpler=scenarios.smaller_numbers)
 # Only their timing keeps the calls to one reader from overlapping, so these trials cannot become interleavings.
-READER_SHRINKING = ShrinkRules(simpler=systems.smaller_numbers, interleavings=False)
+READER_SHRINKING = ShrinkRules(simpler=scenarios.smaller_numbers, interleavings=False)
 TWO_CHARGES = [
-    Call("n2", Charge("A", systems.MIN_DEADLINE)),
+    Call("n2", Charge("A", scenarios.MIN_DEADLINE)),
     Call(SERVER, Read("A")),
-    Call("n2", Charge("B", systems.MIN_DEADLINE)),
+    Call("n2", Charge("B", scenarios.MIN_DEADLINE)),
     Call(SERVER, Read("B")),
 ]
 # The first request is repeated, because the model checker drops the messages to a server that has crashed.
@@ -36,7 +37,7 @@ def _server_alone(parts: Parts) -> Classes:
 
 def _with_readers(server: str, *, relays: bool = False, probes: bool = False) -> Callable[[Parts], Nodes]:
     def build(parts: Parts, settings: Settings) -> Classes:
-        readers = dict.fromkeys(systems.reader_names(settings["READERS"]), Relay if relays else parts["Client"])
+        readers = dict.fromkeys(scenarios.reader_names(settings["READERS"]), Relay if relays else parts["Client"])
         return {SERVER: inspectable(measurable(parts[server])) if probes else parts[server], **readers}
 
     return configured(build)
@@ -50,25 +51,25 @@ def _growth(server: str) -> SimulationStage:
     return SimulationStage(
         f"{server}, 1,000 operations",
         _with_readers(server, relays=True, probes=True),
-        systems.thousand_operations,
+        scenarios.thousand_operations,
         display_name="1,000 simulated operations",
     )
 
 
 def _with_client(server: str, count: int) -> tuple[SimulationStage, SimulationStage, ProcessStage]:
     builder = StageBuilder(f"Client and {server}", _with_readers(server), shrinking=READER_SHRINKING)
-    small = partial(systems.passengers, count=2, max_deadline=systems.MIN_DEADLINE)
+    small = partial(scenarios.passengers, count=2, max_deadline=scenarios.MIN_DEADLINE)
     return (
         builder.simulation(
-            "simulation", TrialGenerator(systems.passengers, count, crash_share=0.2), display_name="simulated faults"
+            "simulation", TrialGenerator(scenarios.passengers, count, crash_share=0.2), display_name="simulated faults"
         ),
         builder.simulation(
             "long run",
-            FullTrials(systems.long_service),
+            FullTrials(scenarios.long_service),
             display_name="simulation, hundreds of passengers",
-            aim=aims.LONG_SERVICE,
+            aim=checks.LONG_SERVICE,
         ),
-        builder.processes(FullTrials(lambda random: systems.for_processes(small(random)))),
+        builder.processes(FullTrials(lambda random: scenarios.for_processes(small(random)))),
     )
 
 
@@ -94,7 +95,7 @@ SERVER_MODEL_CHECK = ModelCheckStage(
 SERVER_SIMULATION = SimulationStage(
     "Server, simulation",
     _server_alone,
-    TrialGenerator(systems.server_alone, 150, crash_share=0.3),
+    TrialGenerator(scenarios.server_alone, 150, crash_share=0.3),
     display_name="simulated faults, server only",
     shrinking=SERVER_SHRINKING,
 )
@@ -102,7 +103,7 @@ SERVER_GROWTH = _growth("Server")
 SERVER_PROCESS = ProcessStage(
     "Server, process",
     _server_alone,
-    FullTrials(lambda random: systems.for_processes(systems.server_alone(random, max_silence=0.2))),
+    FullTrials(lambda random: scenarios.for_processes(scenarios.server_alone(random, max_silence=0.2))),
     display_name="real process, server only",
     shrinking=SERVER_SHRINKING,
 )
@@ -115,7 +116,7 @@ VOLATILE_GROWTH = _growth("VolatileServer")
 VOLATILE_ALONE = SimulationStage(
     "VolatileServer, simulation",
     _with_readers("VolatileServer", relays=True),
-    TrialGenerator(systems.volatile_server_alone, 150, crash_share=0.3),
+    TrialGenerator(scenarios.volatile_server_alone, 150, crash_share=0.3),
     display_name="simulated faults, server only",
     shrinking=READER_SHRINKING,
 )

@@ -3,15 +3,6 @@
 System model: a fixed set of at least two nodes that know each other. A node may pause or crash, and it may or may not
 restart. A healthy link delivers each message within a tenth of a round. A faulty link may lose, delay, reorder and
 duplicate messages. Clocks run at the same rate, and there are no Byzantine faults.
-
-- given.py       the messages, the timers and the base class that students import
-- lab.py         the lab's parts and properties
-- stages.py      the nodes and trials of each stage
-- techniques.py  the techniques that the lab rules out
-- pictures.py    the figures of the notebook
-- properties/    the graded checks
-- scenarios/     the systems from which trials are generated, and the situations that they aim at
-- analysis/      the verdicts, silences, probes and tables of a run
 """
 
 from typing import TYPE_CHECKING

@@ -1,10 +1,7 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab03.properties import task1_fixed_timeout as task1
-from ds101.labs.lab03.properties import task2_adaptive_timeout as task2
-from ds101.labs.lab03.properties import task3_probes as task3
-from ds101.labs.lab03.properties import task4_swim as task4
-from ds101.labs.lab03.techniques import RULED_OUT
+from ds101.labs.lab03 import properties
+from ds101.labs.lab03.properties import RULED_OUT
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -15,10 +12,10 @@ LAB = Lab(
     judge_in_stages,
     builds_on={"AdaptiveDetector": ("FixedDetector",), "Swim": ("Prober",)},
     checks=(
-        *(task1.completeness, task1.accuracy),
-        *(task2.eventual_accuracy, task2.detection_time),
-        *(task3.completeness, task3.accuracy, task3.message_complexity),
-        *(task4.dissemination, task4.refutation, task4.convergence, task4.probing),
+        *(properties.completeness, properties.accuracy),
+        *(properties.eventual_accuracy, properties.detection_time),
+        *(properties.probe_completeness, properties.probe_accuracy, properties.message_complexity),
+        *(properties.dissemination, properties.refutation, properties.convergence, properties.probing),
     ),
     ruled_out=RULED_OUT,
 )

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from ds101.labs.lab03.scenarios import aims, systems
+from ds101.labs.lab03 import scenarios
+from ds101.labs.lab03.analysis import checks
 from ds101.labs.specification import Parts
 from ds101.labs.stages import SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -22,25 +23,25 @@ def _builder(part: str) -> StageBuilder:
 
 
 def _long_run(builder: StageBuilder, rounds: int) -> SimulationStage:
-    trials = TrialGenerator(partial(systems.long_calm, rounds=rounds), 1)
-    return builder.simulation("long run", trials, aim=aims.CRASH_AFTER_FALSE_SUSPICION)
+    trials = TrialGenerator(partial(scenarios.long_calm, rounds=rounds), 1)
+    return builder.simulation("long run", trials, aim=checks.CRASH_AFTER_FALSE_SUSPICION)
 
 
 def _long_silences(builder: StageBuilder, count: int, watched_rounds: int) -> SimulationStage:
-    trials = TrialGenerator(partial(systems.growing_silences, watched_rounds=watched_rounds), count)
-    return builder.simulation("long silences", trials, aim=aims.MANY_FALSE_SUSPICIONS)
+    trials = TrialGenerator(partial(scenarios.growing_silences, watched_rounds=watched_rounds), count)
+    return builder.simulation("long silences", trials, aim=checks.MANY_FALSE_SUSPICIONS)
 
 
 def _probing(builder: StageBuilder, passes: int, calm_rounds: int) -> tuple[SimulationStage, ...]:
-    connectivity = partial(systems.partial_connectivity, passes=passes)
+    connectivity = partial(scenarios.partial_connectivity, passes=passes)
     return (
-        builder.simulation("partial connectivity", TrialGenerator(connectivity, 6), aim=aims.INDIRECT_PROBE),
-        builder.simulation("12 nodes", TrialGenerator(systems.large_cluster, 1)),
+        builder.simulation("partial connectivity", TrialGenerator(connectivity, 6), aim=checks.INDIRECT_PROBE),
+        builder.simulation("12 nodes", TrialGenerator(scenarios.large_cluster, 1)),
         builder.simulation(
-            "11 nodes with bad links", TrialGenerator(partial(connectivity, n=11), 1), aim=aims.INDIRECT_PROBE
+            "11 nodes with bad links", TrialGenerator(partial(connectivity, n=11), 1), aim=checks.INDIRECT_PROBE
         ),
         builder.simulation(
-            "long outage", TrialGenerator(systems.long_trouble, 1), aim=aims.CRASH_AFTER_FALSE_SUSPICION
+            "long outage", TrialGenerator(scenarios.long_trouble, 1), aim=checks.CRASH_AFTER_FALSE_SUSPICION
         ),
         _long_run(builder, calm_rounds),
     )
@@ -48,35 +49,35 @@ def _probing(builder: StageBuilder, passes: int, calm_rounds: int) -> tuple[Simu
 
 _fixed = _builder("FixedDetector")
 FIXED = (
-    _fixed.simulation("simulation", TrialGenerator(systems.fixed_timeouts, 30)),
+    _fixed.simulation("simulation", TrialGenerator(scenarios.fixed_timeouts, 30)),
     _long_silences(_fixed, count=1, watched_rounds=30),
     _long_run(_fixed, rounds=300),
-    _fixed.simulation("large cluster", TrialGenerator(systems.many_heartbeats, 1)),
+    _fixed.simulation("large cluster", TrialGenerator(scenarios.many_heartbeats, 1)),
 )
-REAL_FIXED = _fixed.processes(FullTrials(lambda _: systems.on_processes(7)))
+REAL_FIXED = _fixed.processes(FullTrials(lambda _: scenarios.on_processes(7)))
 
 _adaptive = _builder("AdaptiveDetector")
 ADAPTIVE = (
-    _adaptive.simulation("simulation", TrialGenerator(systems.adaptive_timeouts, 32)),
+    _adaptive.simulation("simulation", TrialGenerator(scenarios.adaptive_timeouts, 32)),
     _long_silences(_adaptive, count=2, watched_rounds=200),
     _long_run(_adaptive, rounds=1100),
-    _adaptive.simulation("large cluster", TrialGenerator(systems.many_heartbeats, 1)),
+    _adaptive.simulation("large cluster", TrialGenerator(scenarios.many_heartbeats, 1)),
     _adaptive.simulation(
-        "late restart", TrialGenerator(systems.late_restart, 1), aim=aims.FALSE_SUSPICION_AFTER_RESTART
+        "late restart", TrialGenerator(scenarios.late_restart, 1), aim=checks.FALSE_SUSPICION_AFTER_RESTART
     ),
 )
-REAL_ADAPTIVE = _adaptive.processes(FullTrials(lambda _: systems.on_processes(11)))
+REAL_ADAPTIVE = _adaptive.processes(FullTrials(lambda _: scenarios.on_processes(11)))
 
 _prober = _builder("Prober")
 PROBER = (
-    _prober.simulation("simulation", TrialGenerator(systems.probes, 40)),
+    _prober.simulation("simulation", TrialGenerator(scenarios.probes, 40)),
     *_probing(_prober, passes=1, calm_rounds=1100),
 )
-REAL_PROBER = _prober.processes(FullTrials(lambda _: systems.on_processes(systems.probe_rounds(3) + 2)))
+REAL_PROBER = _prober.processes(FullTrials(lambda _: scenarios.on_processes(scenarios.probe_rounds(3) + 2)))
 
 _swim = _builder("Swim")
 SWIM = (
-    _swim.simulation("simulation", TrialGenerator(systems.gossiping_probes, 30)),
+    _swim.simulation("simulation", TrialGenerator(scenarios.gossiping_probes, 30)),
     *_probing(_swim, passes=2, calm_rounds=300),
 )
-REAL_SWIM = _swim.processes(FullTrials(lambda _: systems.on_processes(2 * systems.probe_rounds(3) + 2)))
+REAL_SWIM = _swim.processes(FullTrials(lambda _: scenarios.on_processes(2 * scenarios.probe_rounds(3) + 2)))

@@ -3,16 +3,6 @@
 System model: one balancer and one to eight backends. A backend may be slow, pause, or crash and restart. Messages
 between the balancer and the backends may be lost, duplicated, reordered and delayed without bound. A client's request
 arrives at most once and has a unique ID. The balancer never pauses, and it crashes only in Task 4.
-
-- given.py       the messages, the timers, the base class and the hash function that students import
-- lab.py         the lab's parts and properties
-- stages.py      the nodes and trials of each stage
-- techniques.py  the techniques that the lab rules out
-- pictures.py    the figures of the notebook
-- properties/    the graded checks
-- analysis/      the balancer's handler runs, and a monitor that compares them with the rules
-- scenarios/     the systems from which trials are generated, and the situations that they aim at
-- harness/       the backend
 """
 
 from typing import TYPE_CHECKING

@@ -1,10 +1,18 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab04.properties.task1_health_checks import health_checks, one_reply, round_robin
-from ds101.labs.lab04.properties.task2_least_outstanding import least_outstanding, tail_latency
-from ds101.labs.lab04.properties.task3_retries import backoff, retry_budget, storm_recovery
-from ds101.labs.lab04.properties.task4_consistent_hashing import balance, minimal_disruption
-from ds101.labs.lab04.techniques import RULED_OUT
+from ds101.labs.lab04.properties import (
+    RULED_OUT,
+    backoff,
+    balance,
+    health_checks,
+    least_outstanding,
+    minimal_disruption,
+    one_reply,
+    retry_budget,
+    round_robin,
+    storm_recovery,
+    tail_latency,
+)
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 

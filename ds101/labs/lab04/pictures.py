@@ -11,8 +11,8 @@ from ds101.draw.picture import Picture
 from ds101.draw.plots import bars, curve
 from ds101.history import History
 from ds101.labs.lab04.given import Failed, Forward, Frontend, Ping, Pong, Request, Response, Result
-from ds101.labs.lab04.harness.backend import behind
-from ds101.labs.lab04.scenarios.steady_load import stream
+from ds101.labs.lab04.harness import behind
+from ds101.labs.lab04.scenarios import stream
 from ds101.model.messages import Message
 from ds101.trace import Trace
 from ds101.trials import TraceBuilder, Trial

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from random import Random
 
-from ds101.labs.lab04.harness.backend import behind
-from ds101.labs.lab04.scenarios import aims, steady_load
-from ds101.labs.lab04.scenarios.churn import churn
-from ds101.labs.lab04.scenarios.systems import (
+from ds101.labs.lab04 import analysis, scenarios
+from ds101.labs.lab04.harness import behind
+from ds101.labs.lab04.scenarios import (
     Trials,
+    churn,
     for_processes,
     forwarding,
     hashing,
@@ -44,20 +44,22 @@ BALANCER_STAGES = _generated("Balancer", forwarding, 36, churn(forwarding, 8))
 LEAST_LOADED_STAGES = _generated("LeastLoaded", forwarding, 20, churn(forwarding, 5))
 RETRYING_STAGES = _generated("Retrying", retrying, 34, churn(retrying, 8))
 STICKY_STAGES = _generated("Sticky", hashing, 20, churn(wide_hashing, 10, restarts=True))
-LOST_PINGS = SimulationStage("lost pings", _nodes("Balancer"), steady_load.lost_pings, aim=aims.RESULT_WITHOUT_PONGS)
+LOST_PINGS = SimulationStage("lost pings", _nodes("Balancer"), scenarios.lost_pings, aim=analysis.RESULT_WITHOUT_PONGS)
 FLOODS = {
     part: SimulationStage(
-        f"{part}, flood", _nodes(part), steady_load.flood, display_name="a flood of requests", aim=aims.FLOOD
+        f"{part}, flood", _nodes(part), scenarios.flood, display_name="a flood of requests", aim=analysis.FLOOD
     )
     for part in ("Balancer", "LeastLoaded", "Sticky")
 }
-SLOW_BACKEND = SimulationStage("one slow backend", _nodes("LeastLoaded"), steady_load.one_slow_backend)
+SLOW_BACKEND = SimulationStage("one slow backend", _nodes("LeastLoaded"), scenarios.one_slow_backend)
 SHORT_OUTAGES = SimulationStage(
-    "short outages", _nodes("LeastLoaded"), steady_load.short_outages, aim=aims.RECOVERY_WITH_LOAD
+    "short outages", _nodes("LeastLoaded"), scenarios.short_outages, aim=analysis.RECOVERY_WITH_LOAD
 )
 TOTAL_OUTAGES = SimulationStage(
-    "total outages", _nodes("Retrying"), steady_load.total_outages, aim=aims.RETRY_AFTER_OUTAGE
+    "total outages", _nodes("Retrying"), scenarios.total_outages, aim=analysis.RETRY_AFTER_OUTAGE
 )
-TIMEOUTS = SimulationStage("endless timeouts", _nodes("Retrying"), steady_load.endless_timeouts, aim=aims.LAST_ATTEMPT)
-STORM = SimulationStage("stalled backends", _nodes("Retrying"), steady_load.stalled_backends, aim=aims.RETRY)
-GROWTH = SimulationStage("a backend joins", _nodes("Sticky"), steady_load.growing_cluster, aim=aims.NEW_BACKEND)
+TIMEOUTS = SimulationStage(
+    "endless timeouts", _nodes("Retrying"), scenarios.endless_timeouts, aim=analysis.LAST_ATTEMPT
+)
+STORM = SimulationStage("stalled backends", _nodes("Retrying"), scenarios.stalled_backends, aim=analysis.RETRY)
+GROWTH = SimulationStage("a backend joins", _nodes("Sticky"), scenarios.growing_cluster, aim=analysis.NEW_BACKEND)

@@ -6,13 +6,19 @@ from collections.abc import Callable
 from random import Random
 
 from ds101.history import Call
+from ds101.labs.lab05.analysis import STRAGGLER
 from ds101.labs.lab05.given import Say
-from ds101.labs.lab05.harness.base_node import Work, Write
-from ds101.labs.lab05.harness.clock_nodes import LamportNode, VectorNode, reject_aliasing_in_sandbox
-from ds101.labs.lab05.harness.comparison_node import ComparisonNode
-from ds101.labs.lab05.harness.event_log_node import LogNode, Sort
-from ds101.labs.lab05.scenarios.aims import STRAGGLER
-from ds101.labs.lab05.scenarios.systems import (
+from ds101.labs.lab05.harness import (
+    ComparisonNode,
+    LamportNode,
+    LogNode,
+    Sort,
+    VectorNode,
+    Work,
+    Write,
+    reject_aliasing_in_sandbox,
+)
+from ds101.labs.lab05.scenarios import (
     backlogs,
     chats,
     clocks,

@@ -4,15 +4,6 @@ System model: one lock service, one store, and a fixed set of nodes that want th
 in the middle of a handler and restart with its storage. Messages between nodes may be lost, duplicated, reordered and
 delayed, even past a restart, and the network may be partitioned. A client's request arrives at most once. Clocks may
 differ, but they never jump, and none runs more than DRIFT times as fast as another. There are no Byzantine faults.
-
-- given.py     the messages, timers and base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- harness/     the peers of a lock service or a holder that is tested alone
-- analysis/    reference models of the lock and of a holder, and the situations that stages aim at
 """
 
 from typing import TYPE_CHECKING

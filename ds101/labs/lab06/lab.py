@@ -1,8 +1,17 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab06.properties.task1_fenced_store import durable_writes, fencing
-from ds101.labs.lab06.properties.task2_lock_service import fairness, lock_liveness, monotonic_tokens, mutual_exclusion
-from ds101.labs.lab06.properties.task3_lease_holder import lease_expiry, responsiveness, system_fencing, system_liveness
+from ds101.labs.lab06.properties import (
+    durable_writes,
+    fairness,
+    fencing,
+    lease_expiry,
+    lock_liveness,
+    monotonic_tokens,
+    mutual_exclusion,
+    responsiveness,
+    system_fencing,
+    system_liveness,
+)
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 

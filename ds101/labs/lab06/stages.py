@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from ds101.history import Call
-from ds101.labs.lab06.analysis.situations import LATE_REFUSAL
+from ds101.labs.lab06 import scenarios
+from ds101.labs.lab06.analysis import LATE_REFUSAL
 from ds101.labs.lab06.given import LOCK, STORE, Read, Write
-from ds101.labs.lab06.harness.nodes import Contender, ErraticService, ErraticStore
-from ds101.labs.lab06.scenarios import systems
+from ds101.labs.lab06.harness import Contender, ErraticService, ErraticStore
 from ds101.labs.specification import Parts
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.student_nodes import configured, nodes_by_name, with_settings
@@ -15,7 +15,7 @@ from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
 from ds101.trials.trial import Classes, Settings
 
 SHORT = {"LEASE": 0.2, "DRIFT": 1.1, "RENEWAL": 0.05}
-SHRINKING = ShrinkRules(simpler=systems.smaller_tokens)
+SHRINKING = ShrinkRules(simpler=scenarios.smaller_tokens)
 
 
 def _student(part: type[Node], settings: Settings) -> type[Node]:
@@ -24,7 +24,7 @@ def _student(part: type[Node], settings: Settings) -> type[Node]:
 
 
 def _lock_service(parts: Parts, settings: Settings) -> Classes:
-    contenders = dict.fromkeys(systems.HOLDERS[: settings["HOLDERS"]], with_settings(Contender, **settings))
+    contenders = dict.fromkeys(scenarios.HOLDERS[: settings["HOLDERS"]], with_settings(Contender, **settings))
     return {LOCK: _student(parts["LockService"], settings), **contenders}
 
 
@@ -34,7 +34,7 @@ def _holder(parts: Parts, settings: Settings) -> Classes:
 
 
 def _whole_system(parts: Parts, settings: Settings) -> Classes:
-    roles = {LOCK: "LockService", **dict.fromkeys(systems.HOLDERS[: settings["HOLDERS"]], "Holder"), STORE: "Store"}
+    roles = {LOCK: "LockService", **dict.fromkeys(scenarios.HOLDERS[: settings["HOLDERS"]], "Holder"), STORE: "Store"}
     return {name: _student(parts[role], settings) for name, role in roles.items()}
 
 
@@ -53,7 +53,7 @@ STORE_STAGES = (
     SimulationStage(
         "Store, simulation",
         configured(lambda parts, settings: {STORE: _student(parts["Store"], settings)}),
-        TrialGenerator(systems.stores, 200),
+        TrialGenerator(scenarios.stores, 200),
         display_name="simulated faults, store",
         shrinking=SHRINKING,
     ),
@@ -61,20 +61,20 @@ STORE_STAGES = (
 LOCK_SIMULATION = SimulationStage(
     "LockService, simulation",
     configured(_lock_service),
-    TrialGenerator(systems.lock_services, 190, crash_share=0.3),
+    TrialGenerator(scenarios.lock_services, 190, crash_share=0.3),
     display_name="simulated faults, lock service",
 )
 HOLDER_SIMULATION = SimulationStage(
     "Holder, simulation",
     configured(_holder),
-    TrialGenerator(systems.holders, 100, crash_share=0.25),
+    TrialGenerator(scenarios.holders, 100, crash_share=0.25),
     display_name="simulated faults, lease holder",
     shrinking=SHRINKING,
 )
 LATE_REFUSALS = SimulationStage(
     "Holder, late refusals",
     configured(_holder),
-    TrialGenerator(systems.late_refusals, 6),
+    TrialGenerator(scenarios.late_refusals, 6),
     display_name="simulation, late refusals",
     shrinking=SHRINKING,
     aim=LATE_REFUSAL,
@@ -83,14 +83,14 @@ SYSTEM_STAGES = (
     SimulationStage(
         "whole system, simulation",
         configured(_whole_system),
-        TrialGenerator(systems.whole_systems, 36, crash_share=0.25),
+        TrialGenerator(scenarios.whole_systems, 36, crash_share=0.25),
         display_name="simulated faults, whole system",
     ),
     ProcessStage(
         "whole system, processes",
         configured(_whole_system),
-        FullTrials(systems.on_processes),
-        slack=systems.PROCESS_TIMING["LEASE"] / 10,
+        FullTrials(scenarios.on_processes),
+        slack=scenarios.PROCESS_TIMING["LEASE"] / 10,
         display_name="real processes, whole system",
     ),
 )

@@ -5,15 +5,6 @@ may pause or crash at any moment, and they restart with their storage. Messages 
 reordered and delayed without bound, even past a restart. Messages between a worker and the file server may be delayed,
 but they arrive once and in order, except that a reply may be lost if the worker crashes. It may also reach the worker
 after its restart. Map and reduce are deterministic, and there are no Byzantine faults.
-
-- given.py     the jobs, the messages and the base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures of the notebook
-- properties/  the graded checks
-- scenarios/   the jobs, inputs and systems from which trials are generated
-- harness/     the file server, `deploy`, and the nodes that test one part at a time
-- analysis/    the history of the files, the deadlines, and the events that a report shows
 """
 
 from typing import TYPE_CHECKING
@@ -39,7 +30,7 @@ from ds101.labs.lab07.given import (
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab07.harness.nodes import PAGES, deploy
+    from ds101.labs.lab07.harness import PAGES, deploy
     from ds101.labs.lab07.lab import LAB
     from ds101.labs.lab07.pictures import half_a_file
 
@@ -48,5 +39,5 @@ __all__ = [
     "Overdue", "Read", "Rename", "Renamed", "Task", "Wait", "deploy", "group", "half_a_file",
 ]  # fmt: skip
 __getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "PAGES": "harness.nodes", "deploy": "harness.nodes", "half_a_file": "pictures"}
+    __name__, {"LAB": "lab", "PAGES": "harness", "deploy": "harness", "half_a_file": "pictures"}
 )

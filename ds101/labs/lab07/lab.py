@@ -1,12 +1,13 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab07.properties.task1_partitioning import deterministic_partitioning
-from ds101.labs.lab07.properties.task2_worker import atomic_output, task_completion
-from ds101.labs.lab07.properties.task3_coordinator import (
+from ds101.labs.lab07.properties import (
+    atomic_output,
+    deterministic_partitioning,
     end_to_end_correctness,
     parallel_speedup,
     phase_ordering,
     straggler_tolerance,
+    task_completion,
 )
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages

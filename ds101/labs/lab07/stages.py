@@ -6,17 +6,17 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from random import Random
 
-from ds101.labs.lab07.harness.nodes import (
+from ds101.labs.lab07 import scenarios
+from ds101.labs.lab07.given import JOBS
+from ds101.labs.lab07.harness import (
     PAGES,
     ConcurrentWorker,
+    Partitioner,
     RoundRobinCoordinator,
     ScriptedCoordinator,
     SequentialWorker,
     deploy,
 )
-from ds101.labs.lab07.harness.partitioner import Partitioner
-from ds101.labs.lab07.scenarios import systems
-from ds101.labs.lab07.scenarios.jobs import JOBS
 from ds101.labs.specification import Parts
 from ds101.labs.stages import ModelCheckStage, ProcessStage, SimulationStage
 from ds101.labs.stages.builder import StageBuilder
@@ -53,8 +53,8 @@ def _both(parts: Parts, settings: Settings) -> Classes:
 
 
 def _without_and_with_faults(random: Random, size: int) -> Iterator[Trial]:
-    yield from FullTrials(partial(systems.on_processes, faulty=False))(random)
-    yield from FullTrials(systems.on_processes)(random, size)
+    yield from FullTrials(partial(scenarios.on_processes, faulty=False))(random)
+    yield from FullTrials(scenarios.on_processes)(random, size)
 
 
 _worker_alone = StageBuilder("Worker", configured(_workers), slack=SLACK)
@@ -63,12 +63,15 @@ _whole_system = StageBuilder("MapReduce", configured(_both), slack=SLACK)
 
 PARTITION_STAGES = (
     SimulationStage(
-        "two clerks", _partitioners, TrialGenerator(systems.partitioners, 4), display_name="simulation, two hash seeds"
+        "two clerks",
+        _partitioners,
+        TrialGenerator(scenarios.partitioners, 4),
+        display_name="simulation, two hash seeds",
     ),
     ProcessStage(
         "two real clerks",
         _partitioners,
-        FullTrials(systems.partitioners),
+        FullTrials(scenarios.partitioners),
         display_name="real processes, two hash seeds",
     ),
 )
@@ -79,26 +82,28 @@ WORKER_DETERMINISM = ModelCheckStage(
     display_name="model checking, worker determinism",
 )
 WORKER_STAGES = (
-    _worker_alone.simulation("simulation", TrialGenerator(systems.workers_alone, 220), display_name="simulated faults"),
+    _worker_alone.simulation(
+        "simulation", TrialGenerator(scenarios.workers_alone, 220), display_name="simulated faults"
+    ),
     _worker_alone.simulation(
         "large input",
-        TrialGenerator(partial(systems.workers_alone, large=True), 8),
+        TrialGenerator(partial(scenarios.workers_alone, large=True), 8),
         display_name="simulation, large input",
     ),
-    _worker_alone.processes(FullTrials(systems.on_processes)),
+    _worker_alone.processes(FullTrials(scenarios.on_processes)),
 )
 SPEEDUP = _coordinator_alone.simulation(
-    "no faults", TrialGenerator(systems.speedup, 12), display_name="simulation, four healthy workers"
+    "no faults", TrialGenerator(scenarios.speedup, 12), display_name="simulation, four healthy workers"
 )
 REAL_COORDINATOR = _coordinator_alone.processes(_without_and_with_faults)
 COORDINATOR_STAGES = (
     SPEEDUP,
     _coordinator_alone.simulation(
-        "simulation", TrialGenerator(systems.coordinator_alone, 400, crash_share=0.6), display_name="simulated faults"
+        "simulation", TrialGenerator(scenarios.coordinator_alone, 400, crash_share=0.6), display_name="simulated faults"
     ),
     REAL_COORDINATOR,
 )
 END_TO_END_STAGES = (
-    _whole_system.simulation("simulation", TrialGenerator(systems.whole_system, 90), display_name="simulated faults"),
-    _whole_system.processes(FullTrials(systems.on_processes)),
+    _whole_system.simulation("simulation", TrialGenerator(scenarios.whole_system, 90), display_name="simulated faults"),
+    _whole_system.processes(FullTrials(scenarios.on_processes)),
 )

@@ -4,15 +4,6 @@ System model: one controller and a changing set of servers. A node may pause or 
 of a handler, and it restarts with its storage. Messages may be lost, duplicated, reordered and delayed without bound,
 even past a restart, and the network may be partitioned. In task 3, a server without shards may be retired permanently
 once migration has had time to complete. A client may give up in the middle of a request. There are no Byzantine faults.
-
-- given.py     the messages, the base class and the client helper that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figure of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- harness/     a controller that assigns shards on command
-- analysis/    reference models, the final audit of a run, the situations that stages aim at, and trace filters
 """
 
 from typing import TYPE_CHECKING

@@ -6,12 +6,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from ds101.labs.lab08.analysis import situations
+from ds101.labs.lab08 import analysis, scenarios
 from ds101.labs.lab08.given import CONTROLLER
-from ds101.labs.lab08.harness.nodes import ScriptedController
-from ds101.labs.lab08.scenarios import systems
-from ds101.labs.lab08.scenarios.final_retries import WithFinalRetries
-from ds101.labs.lab08.scenarios.outage_reads import WithOutageReads
+from ds101.labs.lab08.harness import ScriptedController
+from ds101.labs.lab08.scenarios import WithFinalRetries, WithOutageReads
 from ds101.labs.specification import Parts
 from ds101.labs.stages.builder import StageBuilder
 from ds101.labs.stages.student_nodes import configured, with_settings
@@ -29,7 +27,7 @@ def _builder(part: str) -> StageBuilder:
         servers = dict.fromkeys(node_names(settings["servers"]), student)
         return {**servers, CONTROLLER: with_settings(ScriptedController, **constants)}
 
-    return StageBuilder(part, configured(build), slack=systems.REAL_INTERVAL, display_format="simulation, {}")
+    return StageBuilder(part, configured(build), slack=scenarios.REAL_INTERVAL, display_format="simulation, {}")
 
 
 def _updates(system: Callable[..., System], count: int, crash_share: float = 0.0) -> TrialGenerator:
@@ -41,42 +39,40 @@ def _transfers(system: Callable[..., System], count: int, crash_share: float = 0
 
 
 def _interruptions(count: int, *, transactions: bool) -> TrialGenerator:
-    system = partial(systems.interruptions, transactions=transactions)
+    system = partial(scenarios.interruptions, transactions=transactions)
     return WithOutageReads(system, count, crash_share=0.0, outage_share=0.85)
 
 
 CONTROLLER_STAGES = (
     _builder("Controller").simulation(
-        "joins and leaves", TrialGenerator(systems.membership_changes, 120, crash_share=0.4)
+        "joins and leaves", TrialGenerator(scenarios.membership_changes, 120, crash_share=0.4)
     ),
 )
 
 _server = _builder("ShardServer")
 MIGRATION_STAGES = (
-    _server.simulation("unreliable links", _updates(systems.unreliable_links, 45)),
-    _server.simulation("crash points", _updates(systems.crash_points, 70, crash_share=0.8)),
-    _server.simulation("mixed faults", _updates(systems.mixed_faults, 50, crash_share=0.15)),
+    _server.simulation("unreliable links", _updates(scenarios.unreliable_links, 45)),
+    _server.simulation("crash points", _updates(scenarios.crash_points, 70, crash_share=0.8)),
+    _server.simulation("mixed faults", _updates(scenarios.mixed_faults, 50, crash_share=0.15)),
     _server.simulation(
-        "interrupted exchanges", _interruptions(16, transactions=False), aim=situations.INTERRUPTED_EXCHANGE
+        "interrupted exchanges", _interruptions(16, transactions=False), aim=analysis.INTERRUPTED_EXCHANGE
     ),
-    _server.processes(FullTrials(partial(systems.for_processes, transactions=False))),
+    _server.processes(FullTrials(partial(scenarios.for_processes, transactions=False))),
 )
 
 _bank = _builder("Bank")
 TRANSACTION_STAGES = (
-    _bank.simulation("unreliable links", _transfers(systems.unreliable_links, 35)),
-    _bank.simulation("equal transfers", _transfers(partial(systems.unreliable_links, repeats=True), 8)),
-    _bank.simulation("lost decisions", _transfers(systems.lost_decisions, 10), aim=situations.TRANSFER_DESPITE_LOSS),
-    _bank.simulation("crash points", _transfers(systems.crash_points, 110, crash_share=0.8)),
-    _bank.simulation("mixed faults", _transfers(systems.mixed_faults, 40, crash_share=0.15)),
+    _bank.simulation("unreliable links", _transfers(scenarios.unreliable_links, 35)),
+    _bank.simulation("equal transfers", _transfers(partial(scenarios.unreliable_links, repeats=True), 8)),
+    _bank.simulation("lost decisions", _transfers(scenarios.lost_decisions, 10), aim=analysis.TRANSFER_DESPITE_LOSS),
+    _bank.simulation("crash points", _transfers(scenarios.crash_points, 110, crash_share=0.8)),
+    _bank.simulation("mixed faults", _transfers(scenarios.mixed_faults, 40, crash_share=0.15)),
     replace(
         _bank.simulation(
-            "a retired server", _transfers(systems.retirement, 8), aim=situations.TRANSFER_AFTER_RETIREMENT
+            "a retired server", _transfers(scenarios.retirement, 8), aim=analysis.TRANSFER_AFTER_RETIREMENT
         ),
-        shrinking=ShrinkRules(is_legal=systems.keeps_handover),
+        shrinking=ShrinkRules(is_legal=scenarios.keeps_handover),
     ),
-    _bank.simulation(
-        "interrupted exchanges", _interruptions(22, transactions=True), aim=situations.INTERRUPTED_EXCHANGE
-    ),
-    _bank.processes(FullTrials(partial(systems.for_processes, transactions=True))),
+    _bank.simulation("interrupted exchanges", _interruptions(22, transactions=True), aim=analysis.INTERRUPTED_EXCHANGE),
+    _bank.processes(FullTrials(partial(scenarios.for_processes, transactions=True))),
 )

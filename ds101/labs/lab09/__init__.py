@@ -4,15 +4,6 @@ System model: one to four servers keep their data in memory. A server may pause,
 empty. The view service and the clients' gateway never crash, but the view service may replace a healthy server at any
 time. Messages may be lost, duplicated, reordered and delayed without bound, and the network may be partitioned in one
 or both directions. There are no Byzantine faults.
-
-- given.py     the messages and the base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures and experiments of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- analysis/    the requests and replies of a run, the tasks' shared conditions, and the situations that stages aim at
-- harness/     the view service and the gateway
 """
 
 from typing import TYPE_CHECKING

@@ -10,7 +10,7 @@ from ds101.draw.picture import Picture
 from ds101.draw.plots import curve
 from ds101.history import Call
 from ds101.labs.lab09.given import VIEW_SERVICE, Server
-from ds101.labs.lab09.harness.gateway import AUDITOR, GATEWAY, Perform
+from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform
 from ds101.labs.lab09.stages import cluster_of
 from ds101.model.messages import Message
 from ds101.simulation import Simulation

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from functools import partial
 
-from ds101.labs.lab09.analysis.situations import OVERTAKEN_WRITE
+from ds101.labs.lab09.analysis import OVERTAKEN_WRITE
 from ds101.labs.lab09.given import VIEW_SERVICE
-from ds101.labs.lab09.harness.gateway import GATEWAY, Gateway
-from ds101.labs.lab09.harness.view_service import ViewService
-from ds101.labs.lab09.scenarios.systems import (
+from ds101.labs.lab09.harness import GATEWAY, Gateway, ViewService
+from ds101.labs.lab09.scenarios import (
     PERIOD,
     failures,
     for_processes,

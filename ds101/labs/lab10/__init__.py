@@ -5,14 +5,6 @@ its storage. Messages between nodes may be lost, duplicated, reordered and delay
 and the network may be partitioned in one or both directions. Clients can reach every node. A request arrives at most
 once, and each client has one request in flight at a time. Clocks may differ, but they run at the same rate. There are
 no Byzantine faults.
-
-- given.py     the messages and constants that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figure of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- analysis/    a run's requests, replies and final reads, the writes that replaced each value, and the stages' aims
 """
 
 from typing import TYPE_CHECKING

@@ -1,7 +1,6 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab10.properties import task1_consistent_store as task1
-from ds101.labs.lab10.properties import task2_available_store as task2
+from ds101.labs.lab10 import properties
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -11,12 +10,12 @@ LAB = Lab(
     ("ConsistentStore", "AvailableStore"),
     judge_in_stages,
     checks=(
-        task1.linearizability,
-        task1.bounded_response_time,
-        task1.majority_availability,
-        task2.availability,
-        task2.convergence,
-        task2.no_lost_writes,
-        task2.no_obsolete_siblings,
+        properties.linearizability,
+        properties.bounded_response_time,
+        properties.majority_availability,
+        properties.availability,
+        properties.convergence,
+        properties.no_lost_writes,
+        properties.no_obsolete_siblings,
     ),
 )

@@ -6,11 +6,9 @@ from collections.abc import Sequence
 from operator import itemgetter
 
 from ds101.history import Call
-from ds101.labs.lab10.analysis import situations
+from ds101.labs.lab10 import analysis, scenarios
 from ds101.labs.lab10.given import Read, Write
-from ds101.labs.lab10.scenarios import systems
-from ds101.labs.lab10.scenarios.repeated_values import audited_writes
-from ds101.labs.lab10.scenarios.restarts import restarting_coordinator
+from ds101.labs.lab10.scenarios import audited_writes, restarting_coordinator
 from ds101.labs.stages import ModelCheckStage
 from ds101.labs.stages.builder import StageBuilder
 from ds101.trials import FullTrials, ShrinkRules, TrialGenerator
@@ -44,25 +42,25 @@ MODEL_CHECK_STAGES = (
 
 _consistent = _builder(CONSISTENT)
 LATE_REPLIES = _consistent.simulation(
-    "late replies", TrialGenerator(restarting_coordinator, 6), aim=situations.LATE_REPLY
+    "late replies", TrialGenerator(restarting_coordinator, 6), aim=analysis.LATE_REPLY
 )
 CONSISTENT_STAGES = (
     _consistent.simulation(
-        "shifting majorities", TrialGenerator(systems.shifting_majorities, 70), aim=situations.DIFFERENT_MAJORITIES
+        "shifting majorities", TrialGenerator(scenarios.shifting_majorities, 70), aim=analysis.DIFFERENT_MAJORITIES
     ),
-    _consistent.simulation("repeated values", TrialGenerator(audited_writes, 40), aim=situations.RESTORED_VALUE),
+    _consistent.simulation("repeated values", TrialGenerator(audited_writes, 40), aim=analysis.RESTORED_VALUE),
     _consistent.simulation(
-        "contention", TrialGenerator(systems.contended_register, 16), aim=situations.OVERLAPPING_WRITES
+        "contention", TrialGenerator(scenarios.contended_register, 16), aim=analysis.OVERLAPPING_WRITES
     ),
-    _consistent.simulation("stale replicas", TrialGenerator(systems.sequential_register, 30)),
-    _consistent.simulation("crashes", TrialGenerator(systems.small_registers, 80, crash_share=0.75)),
-    _consistent.simulation("faults", TrialGenerator(systems.registers, 60, crash_share=0.2)),
-    _consistent.processes(FullTrials(lambda random: systems.for_processes(systems.registers(random, 5)))),
+    _consistent.simulation("stale replicas", TrialGenerator(scenarios.sequential_register, 30)),
+    _consistent.simulation("crashes", TrialGenerator(scenarios.small_registers, 80, crash_share=0.75)),
+    _consistent.simulation("faults", TrialGenerator(scenarios.registers, 60, crash_share=0.2)),
+    _consistent.processes(FullTrials(lambda random: scenarios.for_processes(scenarios.registers(random, 5)))),
 )
 
 _available = _builder(AVAILABLE)
 AVAILABLE_STAGES = (
-    _available.simulation("faults", TrialGenerator(systems.shopping_lists, 85, crash_share=0.3)),
-    _available.simulation("long outages", systems.long_outage_trials),
-    _available.processes(FullTrials(lambda random: systems.for_processes(systems.shopping_lists(random, 5)))),
+    _available.simulation("faults", TrialGenerator(scenarios.shopping_lists, 85, crash_share=0.3)),
+    _available.simulation("long outages", scenarios.long_outage_trials),
+    _available.processes(FullTrials(lambda random: scenarios.for_processes(scenarios.shopping_lists(random, 5)))),
 )

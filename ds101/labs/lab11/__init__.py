@@ -4,14 +4,6 @@ System model: a fixed set of at least two nodes that know each other. A node may
 the middle of a handler, and it restarts with its storage. Messages between nodes may be lost, duplicated, reordered and
 delayed without bound, even past a restart, and the network may be partitioned in one or both directions. A client's
 request arrives at most once. Clocks run at the same rate, and there are no Byzantine faults.
-
-- given.py     the messages, the timer and the base class that students import
-- lab.py       the lab's parts and properties
-- stages.py    the nodes and trials of each stage
-- pictures.py  the figures of the notebook
-- properties/  the graded checks
-- scenarios/   the systems from which trials are generated
-- analysis/    the final reads of a run, a reference model of the set, and the stages' aims
 """
 
 from typing import TYPE_CHECKING

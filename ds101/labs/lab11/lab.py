@@ -1,8 +1,12 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab11.properties.task1_dissemination import dissemination, message_complexity
-from ds101.labs.lab11.properties.task2_counter import counter_convergence
-from ds101.labs.lab11.properties.task3_or_set import add_wins, observed_remove
+from ds101.labs.lab11.properties import (
+    add_wins,
+    counter_convergence,
+    dissemination,
+    message_complexity,
+    observed_remove,
+)
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 

@@ -7,9 +7,8 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
-from ds101.labs.lab11.analysis import situations
-from ds101.labs.lab11.scenarios import limits
-from ds101.labs.lab11.scenarios.systems import (
+from ds101.labs.lab11 import analysis, scenarios
+from ds101.labs.lab11.scenarios import (
     SHORT_PERIOD,
     baskets,
     counters,
@@ -46,24 +45,24 @@ def _stages(
 
 def _limit_stages(
     part: str,
-    task: limits.Task,
-    updates: limits.Updates,
+    task: scenarios.Task,
+    updates: scenarios.Updates,
     writers: int,
-    long_history: Callable[[limits.Task, Random], System] | None = None,
+    long_history: Callable[[scenarios.Task, Random], System] | None = None,
 ) -> list[SimulationStage]:
     """Return a part's stages that exceed common limits, each of which has one trial."""
     systems = {
-        "many writers": (partial(limits.many_writers, task, updates, writers), situations.ALL_WRITERS),
-        "long partition": (partial(limits.long_partition, task, updates), situations.LONG_PARTITION),
-        "many updates": (partial(limits.backlog, task, updates), situations.BACKLOG),
+        "many writers": (partial(scenarios.many_writers, task, updates, writers), analysis.ALL_WRITERS),
+        "long partition": (partial(scenarios.long_partition, task, updates), analysis.LONG_PARTITION),
+        "many updates": (partial(scenarios.backlog, task, updates), analysis.BACKLOG),
     }
     if long_history:
-        systems["long history"] = (partial(long_history, task), situations.LONG_HISTORY)
+        systems["long history"] = (partial(long_history, task), analysis.LONG_HISTORY)
     builder = _builder(part)
     return [builder.simulation(name, TrialGenerator(system, 1), aim=aim) for name, (system, aim) in systems.items()]
 
 
-def _similar_names(part: str, task: limits.Task, count: int) -> SimulationStage:
+def _similar_names(part: str, task: scenarios.Task, count: int) -> SimulationStage:
     """Return a stage in which n1 receives a dozen updates or more, while n10 and n11 receive their first ones."""
 
     def system(random: Random) -> System:
@@ -77,20 +76,20 @@ LARGE_CLUSTER = _builder("Rumor").simulation("60 nodes", TrialGenerator(partial(
 _SIMULATED_RUMORS, _REAL_RUMORS = _stages("Rumor", rumors, count=30, processes=8)
 RUMOR_STAGES = (_SIMULATED_RUMORS, LARGE_CLUSTER, _REAL_RUMORS)
 # The message limit does not apply to these stages, because a node may send a message for each of their many requests.
-_RUMOR_LIMITS = _limit_stages("Rumor", rumors, limits.distinct_news, writers=12)
+_RUMOR_LIMITS = _limit_stages("Rumor", rumors, scenarios.distinct_news, writers=12)
 _RUMOR_NAMES = _similar_names("Rumor", distinct_rumors, count=3)
 DISSEMINATION_STAGES: tuple[Stage, ...] = (_SIMULATED_RUMORS, LARGE_CLUSTER, _RUMOR_NAMES, *_RUMOR_LIMITS, _REAL_RUMORS)
 
 _SIMULATED_COUNTERS, _REAL_COUNTERS = _stages("Tally", counters, count=78, processes=3)
 _COUNTER_LIMITS = _limit_stages(
-    "Tally", counters, limits.distinct_counts, writers=11, long_history=limits.long_count_history
+    "Tally", counters, scenarios.distinct_counts, writers=11, long_history=scenarios.long_count_history
 )
 _COUNTER_NAMES = _similar_names("Tally", counters, count=6)
 COUNTER_STAGES: tuple[Stage, ...] = (_SIMULATED_COUNTERS, _COUNTER_NAMES, *_COUNTER_LIMITS, _REAL_COUNTERS)
 
 _SIMULATED_SETS, _REAL_SETS = _stages("Basket", baskets, count=200, processes=3, crash_share=0.6)
 _SET_LIMITS = _limit_stages(
-    "Basket", baskets, limits.distinct_additions, writers=11, long_history=limits.long_basket_history
+    "Basket", baskets, scenarios.distinct_additions, writers=11, long_history=scenarios.long_basket_history
 )
 _SET_NAMES = _similar_names("Basket", distinct_baskets, count=12)
 SET_STAGES: tuple[Stage, ...] = (_SIMULATED_SETS, _SET_NAMES, *_SET_LIMITS, _REAL_SETS)

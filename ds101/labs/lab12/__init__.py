@@ -4,16 +4,6 @@ System model: a fixed set of three to five nodes, each with a log that never cha
 moment, even in the middle of a handler, and it restarts with its storage. Messages may be lost, duplicated, reordered
 and delayed without bound, even past a restart, and the network may be partitioned in one or both directions. Clocks run
 at the same rate, and there are no Byzantine faults.
-
-- given.py       the messages, timers, logs and base class that students import
-- lab.py         the lab's parts and properties
-- stages.py      the nodes and trials of each stage
-- techniques.py  the techniques that the lab rules out
-- pictures.py    the figures of the notebook
-- properties/    the graded checks
-- scenarios/     the systems from which trials are generated
-- harness/       the test peers that surround a single node
-- analysis/      a reference model of a node, and the votes, leaders and stable period of a run
 """
 
 from typing import TYPE_CHECKING
@@ -32,7 +22,7 @@ from ds101.labs.lab12.given import (
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab12.analysis.leadership import reigns
+    from ds101.labs.lab12.analysis import reigns
     from ds101.labs.lab12.lab import LAB
     from ds101.labs.lab12.pictures import forgotten_vote
 
@@ -50,6 +40,4 @@ __all__ = [
     "forgotten_vote",
     "reigns",
 ]
-__getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "forgotten_vote": "pictures", "reigns": "analysis.leadership"}
-)
+__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "forgotten_vote": "pictures", "reigns": "analysis"})

@@ -7,7 +7,7 @@ from dataclasses import replace
 from ds101.draw.page import stack_diagrams
 from ds101.draw.picture import Picture
 from ds101.draw.timeline import Bar, timeline
-from ds101.labs.lab12.analysis.leadership import reigns
+from ds101.labs.lab12.analysis import reigns
 from ds101.labs.lab12.given import LOGS, Heartbeat, RequestVote, Vote
 from ds101.trace import Trace
 from ds101.trials import TraceBuilder

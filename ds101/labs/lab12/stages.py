@@ -5,10 +5,10 @@ from __future__ import annotations
 from functools import partial
 
 from ds101.explorer import View
-from ds101.labs.lab12.analysis.situations import RESTART_IN_NEW_TERM, RIVAL_CANDIDATES
+from ds101.labs.lab12.analysis import RESTART_IN_NEW_TERM, RIVAL_CANDIDATES
 from ds101.labs.lab12.given import HeartbeatReply, RequestVote
-from ds101.labs.lab12.harness.nodes import among_peers, whole_cluster
-from ds101.labs.lab12.scenarios.systems import (
+from ds101.labs.lab12.harness import among_peers, whole_cluster
+from ds101.labs.lab12.scenarios import (
     contested_elections,
     one_node,
     real_processes,

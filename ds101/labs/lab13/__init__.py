@@ -4,16 +4,6 @@ System model: a fixed set of at least three nodes that know each other. A node m
 the middle of a handler, and it restarts with its storage. All nodes may crash at once. Messages may be lost,
 duplicated, reordered and delayed without bound, even past a restart, and the network may be partitioned in one or both
 directions. Timers may fire late, clocks run at the same rate, and there are no Byzantine faults.
-
-- given.py       the messages, the log and the base class that students import
-- lab.py         the lab's parts and properties
-- stages.py      the nodes and trials of each stage
-- techniques.py  the techniques that the lab rules out
-- pictures.py    the figures of the notebook
-- properties/    the graded checks
-- scenarios/     the systems from which trials are generated
-- harness/       the test peers, a model of a follower, the commands of old replay lines, and the notebook's client
-- analysis/      a monitor for Raft's rules, a model of the store, and liveness checks
 """
 
 from typing import TYPE_CHECKING
@@ -33,7 +23,7 @@ from ds101.labs.lab13.given import (
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab13.harness.client import ask
+    from ds101.labs.lab13.harness import ask
     from ds101.labs.lab13.lab import LAB
     from ds101.labs.lab13.pictures import lost_sale
 
@@ -55,4 +45,4 @@ __all__ = [
     "ask",
     "lost_sale",
 ]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness.client", "lost_sale": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness", "lost_sale": "pictures"})

@@ -1,10 +1,19 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab13.properties.task1_follower import log_consistency, vote_granting
-from ds101.labs.lab13.properties.task2_leader import commit_rule, log_replication
-from ds101.labs.lab13.properties.task3_kv_store import availability, election_safety, linearizability, log_matching
-from ds101.labs.lab13.properties.task4_snapshots import bounded_state, snapshot_catch_up, snapshot_safety
-from ds101.labs.lab13.techniques import RULED_OUT
+from ds101.labs.lab13.properties import (
+    RULED_OUT,
+    availability,
+    bounded_state,
+    commit_rule,
+    election_safety,
+    linearizability,
+    log_consistency,
+    log_matching,
+    log_replication,
+    snapshot_catch_up,
+    snapshot_safety,
+    vote_granting,
+)
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 

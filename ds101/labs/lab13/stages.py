@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ds101.labs.lab13.analysis.situations import (
+from ds101.labs.lab13.analysis.checks import (
     LEADER_CHANGE,
     REELECTION,
     SECOND_TERM,
@@ -13,16 +13,17 @@ from ds101.labs.lab13.analysis.situations import (
     TAKEOVER,
     VOTE_WITHOUT_LEADER,
 )
-from ds101.labs.lab13.harness.nodes import nodes_of
-from ds101.labs.lab13.scenarios.divergent_logs import (
+from ds101.labs.lab13.harness import nodes_of
+from ds101.labs.lab13.scenarios.log_histories import (
+    follower,
     keeps_donor_isolated,
+    leaderless_voter,
     reelection_trials,
+    smaller_values,
     snapshot_over_divergent_log,
+    takeover,
 )
-from ds101.labs.lab13.scenarios.log_histories import follower, leaderless_voter, takeover
-from ds101.labs.lab13.scenarios.services import store
-from ds101.labs.lab13.scenarios.smaller_values import smaller_values
-from ds101.labs.lab13.scenarios.systems import cluster, growth_trials, leader
+from ds101.labs.lab13.scenarios.systems import cluster, growth_trials, leader, store
 from ds101.labs.stages import SimulationStage
 from ds101.labs.stages.builder import StageBuilder
 from ds101.processes.timer_resolution import WINDOWS_TICK

@@ -7,15 +7,6 @@ fire late. Clocks run at the same rate but are not synchronized, and there are n
 the administrator, may give up on a request, and then makes no further ones.
 
 The checks know no protocol. They judge only the clients' history, exceptions and measured costs.
-
-- given.py      the clients' messages and the base class that students import
-- lab.py        the lab's parts and properties
-- stages.py     the nodes and trials of each stage
-- pictures.py   the figure in the lab's story
-- properties/   the graded checks
-- scenarios/    the trials, the benchmarks and the lab's own adversaries
-- harness/      the nodes of a trial, and the notebook's client
-- analysis/     the checks of a history, and the figures of a benchmark
 """
 
 from typing import TYPE_CHECKING
@@ -35,7 +26,7 @@ from ds101.labs.lab14.given import (
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab14.harness.client import ask
+    from ds101.labs.lab14.harness import ask
     from ds101.labs.lab14.lab import LAB
     from ds101.labs.lab14.pictures import moving_shard
 
@@ -54,4 +45,4 @@ __all__ = [
     "moving_shard",
     "shard_of",
 ]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness.client", "moving_shard": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness", "moving_shard": "pictures"})

@@ -1,15 +1,19 @@
 """The lab's parts and properties."""
 
-from ds101.labs.lab14.properties.task1_store import availability, bounded_state, linearizability
-from ds101.labs.lab14.properties.task2_fast_store import (
+from ds101.labs.lab14.properties import (
+    availability,
+    bounded_state,
     cheap_reads,
+    deletion,
     fast_availability,
     fast_bounded_state,
     fast_linearizability,
     few_messages,
+    independent_groups,
+    linearizability,
     quick_recovery,
+    sharded_linearizability,
 )
-from ds101.labs.lab14.properties.task3_sharded_store import deletion, independent_groups, sharded_linearizability
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 

@@ -21,7 +21,7 @@ from autograder.grading.locking import lock_course
 from ds101.labs.checks_version import VERSIONS
 
 pytestmark = pytest.mark.grading
-PROPERTY = "ds101/labs/lab01/properties/task2_linear_time.py"
+PROPERTY = "ds101/labs/lab01/properties/task2_decoder.py"
 CHAPTER, DECK = "course/source/07-the-cap-theorem.md", "autograder/slides/decks/07-the-cap-theorem.md"
 SOURCE = "solutions/lab01_framing.py"
 SUPPLIED = ("nbgrader_config.py", "ds101/__init__.py", "ds101/labs/checks_version.py", SOURCE, PROPERTY, CHAPTER, DECK)

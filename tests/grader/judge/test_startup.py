@@ -10,7 +10,7 @@ from paths import ROOT
 
 from autograder.mutants import labs, reference
 from ds101.labs.checking.export_solution import serialize_solution
-from ds101.labs.lab07.scenarios.jobs import JOBS
+from ds101.labs.lab07.given import JOBS
 
 pytestmark = pytest.mark.subprocess
 SANDBOX = """
@@ -42,4 +42,4 @@ def test_a_sandbox_preloads_what_solutions_need_and_little_else(lab: str) -> Non
 
 def test_the_jobs_that_a_worker_receives_as_settings_do_not_import_the_harness() -> None:
     _, later = modules_for("lab07", base64.b64encode(pickle.dumps(JOBS)).decode())
-    assert later == ["ds101.labs.lab07.scenarios", "ds101.labs.lab07.scenarios.jobs"]
+    assert later == []

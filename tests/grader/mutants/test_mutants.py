@@ -14,7 +14,7 @@ from autograder.mutants.counterexamples import replay, simulated_line, simulated
 from autograder.mutants.runner import Task, report_on, run_in_workers
 from autograder.mutants.score import MIN_CAUGHT, SIMULATION, UNSCORED_LABS, scores, stale, uncaught
 from ds101.draw.failure_summary import SHORT_RUN
-from ds101.labs.lab01.properties.task2_malformed_input import DETECTS_TRUNCATION
+from ds101.labs.lab01.properties.task2_decoder import DETECTS_TRUNCATION
 from ds101.labs.specification import find_lab
 from ds101.trials import script
 from ds101.trials.trial import NO_FAULTS

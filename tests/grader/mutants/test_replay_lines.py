@@ -10,11 +10,10 @@ from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import load_cases, property_of_line, simulated_trial, solution
 from autograder.mutants.replay_lines import false_alarms, problems_with_line, problems_with_report
 from ds101.labs.checking.api import accepting_any_design
-from ds101.labs.lab08.scenarios.systems import OPERATOR
+from ds101.labs.lab08.scenarios import OPERATOR
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries
-from ds101.labs.lab13.scenarios.log_histories import takeover
-from ds101.labs.lab13.scenarios.smaller_values import smaller_values
+from ds101.labs.lab13.scenarios.log_histories import smaller_values, takeover
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import explain_failure
 from ds101.labs.stages.harness_nodes import nodes_for

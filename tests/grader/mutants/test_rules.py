@@ -13,7 +13,7 @@ from autograder.mutants.counterexample_search import regenerate
 from autograder.mutants.counterexamples import load_cases, missing_rules, problems_with, save_cases, unreachable_rules
 from autograder.mutants.rules import rules_of
 from ds101.checks.result import holds
-from ds101.labs.lab09.properties import task3_state_transfer
+from ds101.labs.lab09 import properties
 from ds101.labs.specification import find_lab
 
 
@@ -84,7 +84,7 @@ def test_a_property_that_always_holds_is_noticed(monkeypatch):
 
 
 def test_a_disabled_condition_is_noticed_although_another_one_breaks_the_property(monkeypatch):
-    monkeypatch.setattr(task3_state_transfer, "lost_writes", lambda *_: iter(()))
+    monkeypatch.setattr(properties, "lost_writes", lambda *_: iter(()))
     case = case_for("lab09", "linearizability across views > lost_writes")
     assert "The result is <broken" in next(problems_with("lab09", case))
 
@@ -96,7 +96,7 @@ def test_a_disabled_oracle_of_the_model_checker_is_noticed(monkeypatch):
 
 
 def test_a_violation_that_names_no_requirement_is_noticed(monkeypatch):
-    monkeypatch.setattr("ds101.labs.lab05.properties.task4_causal_broadcast.NO_DUPLICATION", None)
+    monkeypatch.setattr("ds101.labs.lab05.properties.NO_DUPLICATION", None)
     case = case_for("lab05", "no post twice")
     assert not list(problems_with("lab05", case))
     (problem,) = problems_with("lab05", case, needs_requirement=True)
@@ -112,7 +112,7 @@ def test_a_mutant_that_crashes_breaks_no_rule(monkeypatch):
 
 def test_a_rule_that_the_reference_solution_breaks_is_noticed(monkeypatch):
     case = case_for("lab11", "little talk")
-    monkeypatch.setattr("ds101.labs.lab11.properties.task1_dissemination.MAX_MESSAGES", 0)
+    monkeypatch.setattr("ds101.labs.lab11.properties.MAX_MESSAGES", 0)
     (problem,) = problems_with("lab11", case)
     assert problem.startswith("The reference solution breaks 'little talk'")
 

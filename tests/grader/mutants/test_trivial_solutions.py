@@ -7,7 +7,7 @@ import pytest
 from autograder.mutants.trivial_solutions import TrivialSolution, trivial_solutions
 from ds101 import Node
 from ds101.labs import judge
-from ds101.labs.lab13.analysis.progress import check_availability
+from ds101.labs.lab13.analysis.checks import check_availability
 from ds101.labs.lab13.stages import COMPACT_ADVERSARY, STORE_ADVERSARY
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.harness_nodes import nodes_for

@@ -13,7 +13,7 @@ import pytest
 from ds101.cluster.main_thread_waits import RealTimeWaits
 from ds101.cluster.timers import Timers
 from ds101.labs.isolated_call import Returned
-from ds101.labs.lab01.properties import task2_linear_time
+from ds101.labs.lab01.properties import task2_decoder
 from ds101.labs.specification import find_lab
 from ds101.processes.event_loop import PreciseEventLoop
 from ds101.processes.timer_resolution import WINDOWS_TICK, request_fine_timers
@@ -97,13 +97,13 @@ class SimulatedDecoder:
 @pytest.mark.parametrize("seconds", [0.001, 0.02, 0.11, 2.0])
 @pytest.mark.parametrize(("exponent", "verdict"), [(1, Verdict.HOLDS), (2, Verdict.BROKEN)])
 def test_a_coarse_cpu_clock_still_separates_linear_from_quadratic_work(exponent, verdict, seconds, phase, monkeypatch):
-    monkeypatch.setattr(task2_linear_time, "cpu_clock_tick", lambda: WINDOWS_TICK)
-    load = task2_linear_time.Load("one long frame", 1 << 12)
+    monkeypatch.setattr(task2_decoder, "cpu_clock_tick", lambda: WINDOWS_TICK)
+    load = task2_decoder.Load("one long frame", 1 << 12)
     decoder = SimulatedDecoder(load, lambda fraction: seconds * fraction**exponent, phase)
-    assert task2_linear_time.compare_cpu_times(decoder, load).verdict is verdict
+    assert task2_decoder.compare_cpu_times(decoder, load).verdict is verdict
 
 
 def test_the_tick_of_the_cpu_clock_is_measured(monkeypatch):
     readings = (in_ticks(step / 1000) for step in range(1000))
-    monkeypatch.setattr(task2_linear_time, "time", SimpleNamespace(thread_time=lambda: next(readings)))
-    assert task2_linear_time.cpu_clock_tick.__wrapped__() == WINDOWS_TICK
+    monkeypatch.setattr(task2_decoder, "time", SimpleNamespace(thread_time=lambda: next(readings)))
+    assert task2_decoder.cpu_clock_tick.__wrapped__() == WINDOWS_TICK

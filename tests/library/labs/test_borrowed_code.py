@@ -12,7 +12,7 @@ from autograder.mutants import correct_solutions, labs, mutants_of, parts_of
 from ds101.labs import check
 from ds101.labs.borrowed_code import COMPUTED_IMPORT, WORKING_PARTS, borrowed_by, notice_for
 
-PARTS = "ds101.labs.lab01.harness.reference_parts"
+PARTS = "ds101.labs.lab01.harness"
 USES = {
     "wrapper": f"from {PARTS} import reference_encode\ndef encode(message): return reference_encode(message)",
     "renamed import": f"from {PARTS} import frame as f\ndef encode(message): return f(message)",
@@ -25,7 +25,7 @@ USES = {
     "partial": f"import functools\nfrom {PARTS} import frame\nencode = functools.partial(frame)",
     "module": f"import {PARTS} as parts\ndef encode(message): return parts.frame(message)",
     "attribute path": f"import ds101\ndef encode(message): return {PARTS}.frame(message)",
-    "another module's import": "from ds101.labs.lab01.scenarios.streams import frame\nencode = lambda m: frame(m)",
+    "another module's import": "from ds101.labs.lab01.scenarios import frame\nencode = lambda m: frame(m)",
     "inner import": f"def encode(message):\n    from {PARTS} import frame\n    return frame(message)",
     "importlib": f"import importlib\ndef encode(message): return importlib.import_module({PARTS!r}).frame(message)",
     "importlib first": f"import importlib\nm = importlib.import_module({PARTS!r})\nencode = lambda s: m.frame(s)",

@@ -8,8 +8,8 @@ from autograder.mutants import correct_solutions, mutant_named, parts_of
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.labs import judge
 from ds101.labs.isolated_call import Raised, Returned
-from ds101.labs.lab01.harness import timing_noise
-from ds101.labs.lab01.harness.reference_parts import ReferenceDecoder, frame, reference_encode
+from ds101.labs.lab01 import harness
+from ds101.labs.lab01.harness import ReferenceDecoder, frame, reference_encode
 from ds101.labs.lab01.properties import task2_decoder, task3_exchange
 from ds101.verdict import Verdict
 
@@ -57,15 +57,15 @@ ON_TIME = Requirement("It is on time.", "What does it wait for?")
 
 @pytest.mark.parametrize("last", [holds(), broken("It returned nothing.")])
 def test_a_check_that_missed_a_deadline_is_repeated(last: CheckResult) -> None:
-    assert timing_noise.retry_with_longer_timeouts(check_returning(LATE, last), ON_TIME) == last
+    assert harness.retry_with_longer_timeouts(check_returning(LATE, last), ON_TIME) == last
 
 
 @pytest.mark.parametrize(("in_time", "verdict"), [(True, Verdict.BROKEN), (False, Verdict.INCONCLUSIVE)])
 def test_always_missing_a_deadline_is_a_failure_unless_the_machine_is_slow_too(
     in_time: bool, verdict: Verdict, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(timing_noise, "machine_meets_deadline", lambda _: in_time)
-    result = timing_noise.retry_with_longer_timeouts(check_returning(*[LATE] * len(timing_noise.SCALES)), ON_TIME)
+    monkeypatch.setattr(harness, "machine_meets_deadline", lambda _: in_time)
+    result = harness.retry_with_longer_timeouts(check_returning(*[LATE] * len(harness.SCALES)), ON_TIME)
     assert (result.verdict, result.rule) == (verdict, ON_TIME if in_time else None)
 
 

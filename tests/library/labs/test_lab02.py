@@ -29,10 +29,10 @@ from ds101.labs.lab02 import (
     Unknown,
     lost_reply,
 )
-from ds101.labs.lab02.analysis.findings import Rule
-from ds101.labs.lab02.analysis.verdicts import _analyze, state_growth
-from ds101.labs.lab02.harness.nodes import with_reliable_passengers
-from ds101.labs.lab02.scenarios.systems import MIN_DEADLINE, passengers
+from ds101.labs.lab02.analysis.checks import _analyze, state_growth
+from ds101.labs.lab02.analysis.requirements import Rule
+from ds101.labs.lab02.harness import with_reliable_passengers
+from ds101.labs.lab02.scenarios import MIN_DEADLINE, passengers
 from ds101.labs.stages.student_nodes import Measure, Measured, measurable
 from ds101.model.messages import Message, TypeRegistry
 from ds101.trials import Run, TrialGenerator

@@ -7,11 +7,10 @@ import pytest
 from autograder.mutants import listed, mutant_named, reference
 from autograder.mutants.lab04 import PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
-from ds101.labs.lab04.analysis.monitor import Monitor, Rule
-from ds101.labs.lab04.harness.backend import behind
-from ds101.labs.lab04.properties.task1_health_checks import health_checks, one_reply, round_robin
-from ds101.labs.lab04.properties.task2_least_outstanding import least_outstanding
-from ds101.labs.lab04.scenarios.steady_load import stream
+from ds101.labs.lab04.analysis import Monitor, Rule
+from ds101.labs.lab04.harness import behind
+from ds101.labs.lab04.properties import health_checks, least_outstanding, one_reply, round_robin
+from ds101.labs.lab04.scenarios import stream
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict

@@ -18,22 +18,31 @@ from ds101 import Call, Cluster, History, Mistake, NodeError, Simulation, on
 from ds101.history import Operation
 from ds101.labs import judge
 from ds101.labs.lab05 import Post, Room, Said, Say, Stamped, backwards, loggers, post_letters, two_rooms
-from ds101.labs.lab05.analysis.happens_before import HappensBefore, is_ahead
-from ds101.labs.lab05.harness.base_node import Work, Write
-from ds101.labs.lab05.harness.clock_nodes import LamportNode, VectorNode, changes_earlier_vectors
-from ds101.labs.lab05.harness.comparison_node import RELATIONS
-from ds101.labs.lab05.harness.event_log_node import LogNode, Sort, Sorted
-from ds101.labs.lab05.properties.task1_lamport_clock import clock_condition, local_monotonicity, send_before_receive
-from ds101.labs.lab05.properties.task2_vector_clock import converse_clock_condition
-from ds101.labs.lab05.properties.task3_total_order import agreement_on_order, consistency_with_causality
-from ds101.labs.lab05.properties.task4_causal_broadcast import (
+from ds101.labs.lab05.analysis import STRAGGLER, HappensBefore, is_ahead
+from ds101.labs.lab05.harness import (
+    RELATIONS,
+    LamportNode,
+    LogNode,
+    Sort,
+    Sorted,
+    VectorNode,
+    Work,
+    Write,
+    changes_earlier_vectors,
+)
+from ds101.labs.lab05.properties import (
+    agreement_on_order,
     causal_delivery,
+    clock_condition,
+    consistency_with_causality,
+    converse_clock_condition,
     eventual_delivery,
     immediate_self_delivery,
     integrity,
+    local_monotonicity,
+    send_before_receive,
 )
-from ds101.labs.lab05.scenarios.aims import STRAGGLER
-from ds101.labs.lab05.scenarios.systems import backlogs, chats
+from ds101.labs.lab05.scenarios import backlogs, chats
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import TypeRegistry
 from ds101.trace import Event, Trace

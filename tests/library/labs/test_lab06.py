@@ -23,9 +23,16 @@ from ds101.labs.lab06 import (
     Written,
     late_text,
 )
-from ds101.labs.lab06.properties.task1_fenced_store import durable_writes, fencing
-from ds101.labs.lab06.properties.task2_lock_service import fairness, lock_liveness, monotonic_tokens, mutual_exclusion
-from ds101.labs.lab06.properties.task3_lease_holder import lease_expiry, responsiveness
+from ds101.labs.lab06.properties import (
+    durable_writes,
+    fairness,
+    fencing,
+    lease_expiry,
+    lock_liveness,
+    monotonic_tokens,
+    mutual_exclusion,
+    responsiveness,
+)
 from ds101.labs.specification import Property
 from ds101.model.type_discovery import discover_types
 from ds101.trials import Run, TraceBuilder

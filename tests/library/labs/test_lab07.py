@@ -13,9 +13,14 @@ from ds101.history import History, Operation
 from ds101.labs import judge
 from ds101.labs.lab07 import COUNT, PAGES, Task, Wait, deploy, half_a_file
 from ds101.labs.lab07.given import Append, Contents, Done, Finished, Read, Rename, Renamed
-from ds101.labs.lab07.harness.nodes import RoundRobinCoordinator, SequentialWorker
-from ds101.labs.lab07.properties.task2_worker import atomic_output, task_completion
-from ds101.labs.lab07.properties.task3_coordinator import parallel_speedup, phase_ordering, straggler_tolerance
+from ds101.labs.lab07.harness import RoundRobinCoordinator, SequentialWorker
+from ds101.labs.lab07.properties import (
+    atomic_output,
+    parallel_speedup,
+    phase_ordering,
+    straggler_tolerance,
+    task_completion,
+)
 from ds101.labs.specification import Property
 from ds101.model.type_discovery import discover_types
 from ds101.trials import Run, TraceBuilder

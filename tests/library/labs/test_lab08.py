@@ -25,13 +25,17 @@ from ds101.labs.lab08 import (
     ask,
     paid_twice,
 )
-from ds101.labs.lab08.analysis.accounts_model import check_linearizable
-from ds101.labs.lab08.analysis.controller_model import _may_move
-from ds101.labs.lab08.properties.task1_controller import configuration_numbering, load_balance, minimal_movement
-from ds101.labs.lab08.properties.task2_shard_server import availability, migration_completion
-from ds101.labs.lab08.properties.task3_transfers import conservation, termination
-from ds101.labs.lab08.scenarios.systems import settings_for
-from ds101.labs.lab08.scenarios.workloads import AUDITOR
+from ds101.labs.lab08.analysis import _may_move, check_linearizable
+from ds101.labs.lab08.properties import (
+    availability,
+    configuration_numbering,
+    conservation,
+    load_balance,
+    migration_completion,
+    minimal_movement,
+    termination,
+)
+from ds101.labs.lab08.scenarios import AUDITOR, settings_for
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.specification import Property
 from ds101.model.messages import TypeRegistry

@@ -8,13 +8,10 @@ import pytest
 
 from autograder.mutants import reference
 from ds101 import Call, Simulation, on
-from ds101.labs.lab09 import Request, Server, View, plot_failover, sold_twice
-from ds101.labs.lab09.analysis import conditions, rules
-from ds101.labs.lab09.analysis.conditions import lost_writes, repeated_writes, unauthorized_replies
-from ds101.labs.lab09.analysis.exchanges import Answer, Exchange
-from ds101.labs.lab09.harness.gateway import AUDITOR, GATEWAY, Perform
-from ds101.labs.lab09.harness.view_service import Suspect
-from ds101.labs.lab09.properties.task2_failover import availability
+from ds101.labs.lab09 import Request, Server, View, analysis, plot_failover, sold_twice
+from ds101.labs.lab09.analysis import Answer, Exchange, lost_writes, repeated_writes, unauthorized_replies
+from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Suspect
+from ds101.labs.lab09.properties import availability
 from ds101.labs.lab09.stages import cluster_of
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trials import Trial
@@ -51,17 +48,17 @@ def test_a_deposed_primary_may_finish_only_older_requests_and_only_until_it_know
     assert any(unauthorized_replies(None, found)) == is_broken
 
 
-@pytest.mark.parametrize(("deposed_at", "rule"), [(2, rules.NO_DEPOSED_PRIMARY), (6, rules.KEEPS_WRITES)])
+@pytest.mark.parametrize(("deposed_at", "rule"), [(2, analysis.NO_DEPOSED_PRIMARY), (6, analysis.KEEPS_WRITES)])
 def test_the_earliest_violation_of_any_condition_is_reported(monkeypatch, deposed_at, rule):
     lost = [exchange("append", "[1]", 0, "[1]"), exchange("get", "", 4, "")]
     deposed = exchange("get", "", deposed_at, "[1]", successor=SECOND)
-    monkeypatch.setattr(conditions, "exchanges", lambda _: [*lost, deposed])
-    result = conditions.verdict(SimpleNamespace(settings=PAIR), unauthorized_replies, lost_writes)
+    monkeypatch.setattr(analysis, "exchanges", lambda _: [*lost, deposed])
+    result = analysis.verdict(SimpleNamespace(settings=PAIR), unauthorized_replies, lost_writes)
     assert (result.rule.statement, result.rule.hint) == (rule.statement, rule.transfer_hint)
 
 
 def test_a_task_without_its_own_hint_gets_that_of_the_previous_task():
-    rule = rules.Rule("Statement.", "one", failover_hint="two")
+    rule = analysis.Rule("Statement.", "one", failover_hint="two")
     assert [rule.requirement(backups).hint for backups in ("never", "first", "always")] == ["one", "two", "two"]
 
 

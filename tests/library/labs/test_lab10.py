@@ -10,10 +10,9 @@ from autograder.mutants import alternative, mutant_named, reference
 from ds101 import Call, History, Verdict
 from ds101.history import Operation
 from ds101.labs.lab10 import AS_READ, DEADLINE, LAB, Done, Get, Put, Read, Refused, Siblings, Stored, Value, Write
-from ds101.labs.lab10.analysis.requests import requests
-from ds101.labs.lab10.analysis.siblings import final_reads, replacements
-from ds101.labs.lab10.properties.task1_consistent_store import with_refusals_resolved
-from ds101.labs.lab10.scenarios.systems import AUDITOR, CLIENT_TIMEOUT, CONVERGENCE_TIME, MAX_DELAY
+from ds101.labs.lab10.analysis import final_reads, replacements, requests
+from ds101.labs.lab10.properties import with_refusals_resolved
+from ds101.labs.lab10.scenarios import AUDITOR, CLIENT_TIMEOUT, CONVERGENCE_TIME, MAX_DELAY
 from ds101.labs.lab10.stages import AVAILABLE, AVAILABLE_STAGES, CONSISTENT, CONSISTENT_STAGES
 from ds101.trials import Trial
 from ds101.trials.fault_event import FaultEvent

@@ -9,12 +9,9 @@ import pytest
 from autograder.mutants import mutant_named, reference
 from ds101 import Call, on
 from ds101.labs.lab11 import LAB, Add, Count, Done, Gossip, Look, Peer, Remove, Round, Seen, Tell, counted_twice, spread
-from ds101.labs.lab11.analysis.or_set_model import expectations
-from ds101.labs.lab11.analysis.reads import format_items
-from ds101.labs.lab11.properties.task1_dissemination import dissemination, message_complexity
-from ds101.labs.lab11.properties.task2_counter import counter_convergence
-from ds101.labs.lab11.properties.task3_or_set import observed_remove
-from ds101.labs.lab11.scenarios.systems import AUDITOR
+from ds101.labs.lab11.analysis import expectations, format_items
+from ds101.labs.lab11.properties import counter_convergence, dissemination, message_complexity, observed_remove
+from ds101.labs.lab11.scenarios import AUDITOR
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict

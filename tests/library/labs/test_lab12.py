@@ -16,18 +16,19 @@ from ds101.errors import Mistake
 from ds101.history import History
 from ds101.labs import judge
 from ds101.labs.lab12 import LAB, Heartbeat, HeartbeatReply, Member, RequestVote, Vote, forgotten_vote, reigns
-from ds101.labs.lab12.analysis.rules import Rule
-from ds101.labs.lab12.analysis.violations import check_rules
-from ds101.labs.lab12.harness.nodes import FAST, whole_cluster
-from ds101.labs.lab12.harness.scripted_peers import HarnessPeer
-from ds101.labs.lab12.properties.task1_voter import log_comparison, vote_granting
-from ds101.labs.lab12.properties.task3_liveness import election_timeout, leader_stability, message_complexity
-from ds101.labs.lab12.properties.task3_safety import (
+from ds101.labs.lab12.analysis import Rule, check_rules
+from ds101.labs.lab12.harness import FAST, HarnessPeer, whole_cluster
+from ds101.labs.lab12.properties import (
     election_restriction,
     election_safety,
+    election_timeout,
     leader_quorum,
+    leader_stability,
+    log_comparison,
+    message_complexity,
     one_vote_per_term,
     term_monotonicity,
+    vote_granting,
 )
 from ds101.labs.lab12.stages import CONTESTED, ONE_NODE, RECOVERY
 from ds101.labs.specification import Property

@@ -26,14 +26,19 @@ from ds101.labs.lab13 import (
     ask,
     lost_sale,
 )
-from ds101.labs.lab13.analysis import rules
-from ds101.labs.lab13.analysis.client_history import check_linearizable
+from ds101.labs.lab13.analysis import requirements
+from ds101.labs.lab13.analysis.checks import check_linearizable
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
 from ds101.labs.lab13.given import OLDER, InstallSnapshot, is_reply
-from ds101.labs.lab13.harness.nodes import FAST
-from ds101.labs.lab13.properties.task1_follower import log_consistency, vote_granting
-from ds101.labs.lab13.properties.task3_kv_store import availability, election_safety, log_matching
-from ds101.labs.lab13.properties.task4_snapshots import bounded_state
+from ds101.labs.lab13.harness import FAST
+from ds101.labs.lab13.properties import (
+    availability,
+    bounded_state,
+    election_safety,
+    log_consistency,
+    log_matching,
+    vote_granting,
+)
 from ds101.labs.lab13.scenarios.systems import AUDITOR, MANY_REQUESTS, RECOVERY_TIMEOUTS
 from ds101.labs.numbered_requests import AGAIN, NEXT, requests_in
 from ds101.labs.stages.student_nodes import Measured
@@ -106,16 +111,16 @@ def test_a_followers_replies_to_append_entries_are_checked(exchanges: list[Any],
 @pytest.mark.parametrize(
     ("message", "reply", "rule"),
     [
-        (sends(2, (2, 2)), AppendReply(1, True, 2), rules.CURRENT_TERM),
-        (sends(1, (0, 0)), AppendReply(2, True, 0), rules.REJECTS_STALE_LEADER),
-        (sends(3, (2, 3)), AppendReply(3, True, 2), rules.CHECKS_CONSISTENCY),
-        (sends(2, (1, 2)), AppendReply(2, True, 2), rules.REPORTS_MATCH),
-        (sends(2, (2, 2)), AppendReply(2, False, 2), rules.ACCEPTS_ENTRIES),
-        (sends(2, (2, 2)), AppendReply(2, False, 0), rules.KEEPS_ENTRIES),
-        (sends(2, (5, 2)), AppendReply(2, False, 4), rules.REPORTS_LAST_INDEX),
-        (sends(2, (2, 2)), None, rules.ACKNOWLEDGES),
-        (RequestVote(1, 2, 2), Vote(1, True), rules.REFUSES_STALE_CANDIDATE),
-        (RequestVote(3, 1, 2), Vote(3, True), rules.ELECTION_RESTRICTION),
+        (sends(2, (2, 2)), AppendReply(1, True, 2), requirements.CURRENT_TERM),
+        (sends(1, (0, 0)), AppendReply(2, True, 0), requirements.REJECTS_STALE_LEADER),
+        (sends(3, (2, 3)), AppendReply(3, True, 2), requirements.CHECKS_CONSISTENCY),
+        (sends(2, (1, 2)), AppendReply(2, True, 2), requirements.REPORTS_MATCH),
+        (sends(2, (2, 2)), AppendReply(2, False, 2), requirements.ACCEPTS_ENTRIES),
+        (sends(2, (2, 2)), AppendReply(2, False, 0), requirements.KEEPS_ENTRIES),
+        (sends(2, (5, 2)), AppendReply(2, False, 4), requirements.REPORTS_LAST_INDEX),
+        (sends(2, (2, 2)), None, requirements.ACKNOWLEDGES),
+        (RequestVote(1, 2, 2), Vote(1, True), requirements.REFUSES_STALE_CANDIDATE),
+        (RequestVote(3, 1, 2), Vote(3, True), requirements.ELECTION_RESTRICTION),
     ],
 )
 def test_a_wrong_reply_of_a_follower_names_the_rule_that_it_breaks(message: Any, reply: Any, rule: Any) -> None:
@@ -128,8 +133,8 @@ def test_a_wrong_reply_of_a_follower_names_the_rule_that_it_breaks(message: Any,
 def test_a_rule_has_a_hint_about_snapshots_only_if_the_nodes_take_them() -> None:
     run = led(*STORED, ("n1", "n2", sends(3, (1, 3)), AppendReply(3, False, 0)))
     compacting = log_matching.check(replace(run, settings=FAST.settings(1))).rule
-    assert log_matching.check(run).rule == rules.KEEPS_ENTRIES
-    assert compacting.statement == rules.KEEPS_ENTRIES.statement
+    assert log_matching.check(run).rule == requirements.KEEPS_ENTRIES
+    assert compacting.statement == requirements.KEEPS_ENTRIES.statement
     assert "snapshot" in compacting.hint
 
 
@@ -188,7 +193,7 @@ STORED = (elected("n1", "n2", 3), ("n1", "n2", sends(3, (0, 0), 3), AppendReply(
 def test_an_old_entry_is_committed_only_together_with_an_entry_from_the_leaders_term() -> None:
     old = [elected("n1", "n2", 3, (1, 1)), ("n1", "n2", sends(3, (0, 0), 1), AppendReply(3, True, 1))]
     result = log_matching.check(led(*old, ("n1", "n2", sends(3, (1, 1), committed=1))))
-    assert result.rule == rules.COMMITS_OWN_TERM
+    assert result.rule == requirements.COMMITS_OWN_TERM
     own = ("n1", "n2", sends(3, (1, 1), 3), AppendReply(3, True, 2))
     assert log_matching.check(led(*old, own, ("n1", "n2", sends(3, (2, 3), committed=2)))).verdict is HOLDS
     alone = log_matching.check(led(elected("n1", "n2", 3), ("n1", "n2", sends(3, (0, 0), 3, committed=1))))

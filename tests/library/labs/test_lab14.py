@@ -12,17 +12,22 @@ from lab_notebooks import released
 from ds101 import Call, Message, Timer, on
 from ds101.history import History, Operation
 from ds101.labs import judge
-from ds101.labs.lab14 import CompareAndSet, Get, Move, Put, Redirect, Replica, Reply, Request
-from ds101.labs.lab14.analysis import rules
-from ds101.labs.lab14.analysis.client_history import check_safety
-from ds101.labs.lab14.analysis.figures import Figure, measure_load, measure_reads, measure_recovery
-from ds101.labs.lab14.analysis.progress import check_availability
-from ds101.labs.lab14.analysis.replication import NOT_REPLICATED
-from ds101.labs.lab14.analysis.state import check_deletion, check_growth
-from ds101.labs.lab14.harness.nodes import SearchState, StateSearched, nodes_of
-from ds101.labs.lab14.properties.task2_fast_store import NOT_CORRECT, cheap_reads
-from ds101.labs.lab14.scenarios import benchmarks
-from ds101.labs.lab14.scenarios.model import AUDITOR, grouped_nodes, keys_of, retried
+from ds101.labs.lab14 import CompareAndSet, Get, Move, Put, Redirect, Replica, Reply, Request, analysis
+from ds101.labs.lab14.analysis import (
+    NOT_REPLICATED,
+    Figure,
+    check_availability,
+    check_deletion,
+    check_growth,
+    check_safety,
+    measure_load,
+    measure_reads,
+    measure_recovery,
+)
+from ds101.labs.lab14.harness import SearchState, StateSearched, nodes_of
+from ds101.labs.lab14.properties import NOT_CORRECT, cheap_reads
+from ds101.labs.lab14.scenarios import systems
+from ds101.labs.lab14.scenarios.systems import AUDITOR, grouped_nodes, keys_of, retried
 from ds101.labs.stages.student_nodes import Measure, Measured
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder, Trial
@@ -132,13 +137,13 @@ def test_a_request_without_a_reply_may_take_effect_later_or_never(write, respons
 
 def test_a_retry_that_is_executed_again_is_not_linearizable():
     run = run_of(WRITE, (Put("bob", 1, "x", "b"), Reply("a")), WRITE, read("a"))
-    assert check_safety(run).rule == rules.ONE_ORDER
+    assert check_safety(run).rule == analysis.ONE_ORDER
 
 
 def test_all_replies_to_a_write_agree_until_its_client_moves_on():
     other_reply = (WRITE[0], Reply("a"), "n2")
     result = check_safety(run_of(WRITE, other_reply))
-    assert result.rule == rules.SAME_REPLY
+    assert result.rule == analysis.SAME_REPLY
     assert "through n1" in result.headline
     assert "through n2" in result.headline
     assert check_safety(run_of(WRITE, (Get("ada", 5, "x"), Reply("a")), other_reply)).verdict is HOLDS
@@ -193,7 +198,7 @@ def test_a_reply_is_owed_only_if_every_group_that_the_shard_needs_has_a_majority
 
 def test_an_audit_of_one_group_holds_only_if_it_was_answered():
     audit = Audit(("n1", "n2"), began=10.0, ended=70.0, unanswered=STUCK)
-    assert check_availability(run_of(audits=(audit,))).rule == rules.MAJORITY_REPLIES
+    assert check_availability(run_of(audits=(audit,))).rule == analysis.MAJORITY_REPLIES
     assert check_availability(run_of(audits=(audit._replace(unanswered=None),))).verdict is HOLDS
 
 
@@ -201,7 +206,7 @@ def test_after_random_faults_only_the_auditor_is_owed_a_reply():
     final_read = Get(AUDITOR, 1, "x")
     assert check_availability(run_of((STUCK, None))).verdict is INCONCLUSIVE
     assert check_availability(run_of((STUCK, None), (final_read, Reply()))).verdict is HOLDS
-    assert check_availability(run_of((final_read, Redirect()))).rule == rules.REPLIES_AFTER_FAULTS
+    assert check_availability(run_of((final_read, Redirect()))).rule == analysis.REPLIES_AFTER_FAULTS
 
 
 # Targets
@@ -240,20 +245,20 @@ def values_of(measurement):
 
 
 def test_the_figures_of_a_read_count_the_writes_of_all_nodes():
-    assert values_of(measure_reads(benchmark_run(benchmarks.read_benchmark, Tiny))) == [0, 10]
-    measurement = measure_reads(benchmark_run(benchmarks.read_benchmark, Wasteful))
+    assert values_of(measure_reads(benchmark_run(systems.read_benchmark, Tiny))) == [0, 10]
+    measurement = measure_reads(benchmark_run(systems.read_benchmark, Wasteful))
     assert values_of(measurement) == [3, 20]
     assert measurement.breakdown == "Messages per read: 2.00 Copy and 2.00 Copied."
 
 
 def test_the_figures_under_load_leave_out_the_clients_messages():
-    measurement = measure_load(benchmark_run(benchmarks.load_benchmark, Tiny))
+    measurement = measure_load(benchmark_run(systems.load_benchmark, Tiny))
     assert values_of(measurement) == [2, 10]  # Every other request is a write, which has four copies.
     assert measurement.breakdown == "Messages per request: 2.00 Copy."
 
 
 def test_recovery_lasts_from_the_crash_to_the_reply_to_the_next_write():
-    measurement = measure_recovery(benchmark_run(benchmarks.recovery_benchmark, Chatty))
+    measurement = measure_recovery(benchmark_run(systems.recovery_benchmark, Chatty))
     assert values_of(measurement) == [1 + 10, 6]  # The write begins after 1 ms, and a crashed node refuses it at once.
     assert measurement.breakdown == "Messages per idle second: 6.00 Ping."
 
@@ -298,7 +303,7 @@ def test_the_peak_size_may_grow_by_half():
 @pytest.mark.parametrize("check", [check_growth, check_deletion])
 def test_a_store_cannot_stay_small_by_losing_data_or_by_not_replying(check):
     search = (SearchState("a"), StateSearched(False))
-    assert check(run_of(WRITE, search, read(None))).rule == rules.ONE_ORDER
+    assert check(run_of(WRITE, search, read(None))).rule == analysis.ONE_ORDER
     assert "got no Reply" in check(run_of((WRITE[0], None), search)).headline
 
 

@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 from ds101.labs.lab01 import running
-from ds101.labs.lab01.partial_socket import MAX_SEND, PartialSocket
+from ds101.labs.lab01.given import MAX_SEND, PartialSocket
 from ds101.labs.lab01.properties.task3_exchange import exchange_all
 
 DATA = Random(1).randbytes(10 * MAX_SEND + 4)

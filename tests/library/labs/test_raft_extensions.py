@@ -17,15 +17,13 @@ from autograder.mutants.lab13 import extensions as lab13
 from ds101 import Call, Simulation
 from ds101.checks.result import CheckResult
 from ds101.labs import judge
-from ds101.labs.lab12.techniques import PRE_VOTE, STICKINESS
+from ds101.labs.lab12.properties import PRE_VOTE, STICKINESS
 from ds101.labs.lab13 import LAB, Reply, Request, ask
-from ds101.labs.lab13.analysis import rules
-from ds101.labs.lab13.analysis.progress import check_replication
+from ds101.labs.lab13.analysis import requirements
+from ds101.labs.lab13.analysis.checks import check_replication
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
-from ds101.labs.lab13.harness.former_commands import ExpireElectionTimer, with_expiry
-from ds101.labs.lab13.harness.nodes import FAST
-from ds101.labs.lab13.harness.peers import SetReachable
-from ds101.labs.lab13.scenarios.divergent_logs import RELAY
+from ds101.labs.lab13.harness import FAST, ExpireElectionTimer, SetReachable, with_expiry
+from ds101.labs.lab13.scenarios.log_histories import RELAY
 from ds101.labs.lab13.stages import (
     COMPACT_ADVERSARY,
     DIVERGENT_FOLLOWER,
@@ -237,7 +235,7 @@ class Leader(Leader):
         ("lab12", lab12.LEADER_STICKINESS, "term monotonicity", STICKINESS.statement),
         ("lab12", after_task("raft", HANDS_OVER.format(part="Raft")), "leader stability", "leadership transfer"),
         ("lab13", after_task("leader", HANDS_OVER.format(part="Leader")), "log replication", "leadership transfer"),
-        ("lab13", after_task("store", LEASE_READS), "linearizability", rules.READS_THROUGH_LOG.statement),
+        ("lab13", after_task("store", LEASE_READS), "linearizability", requirements.READS_THROUGH_LOG.statement),
         ("lab13", after_task("leader", FORWARDS), "commit rule", "rules out forwarding"),
         (
             "lab13",
@@ -282,9 +280,9 @@ def test_an_extension_is_elected_again_and_provides_a_snapshot(name: str, count:
 @pytest.mark.parametrize(
     ("stage", "name", "rule"),
     [
-        (REELECTED_LEADER, "match index survives reelection", rules.CATCHES_UP),
-        (DIVERGENT_FOLLOWER, "snapshot confirms the whole log", rules.REPORTS_MATCH),
-        (COMPACT_ADVERSARY, "counts a sent snapshot", rules.CONNECTED_MAJORITY_REPLIES),
+        (REELECTED_LEADER, "match index survives reelection", requirements.CATCHES_UP),
+        (DIVERGENT_FOLLOWER, "snapshot confirms the whole log", requirements.REPORTS_MATCH),
+        (COMPACT_ADVERSARY, "counts a sent snapshot", requirements.CONNECTED_MAJORITY_REPLIES),
     ],
     ids=["reelection", "snapshot reply", "lost snapshot"],
 )

@@ -17,7 +17,7 @@ from ds101.labs.lab12 import stages as lab12
 from ds101.labs.lab13 import Replica, RequestVote, Vote
 from ds101.labs.lab13 import stages as lab13
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
-from ds101.labs.lab13.harness.nodes import FAST
+from ds101.labs.lab13.harness import FAST
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run

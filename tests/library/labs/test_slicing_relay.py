@@ -5,8 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from ds101.labs.lab01.harness.peers import CLOSED, RESET
-from ds101.labs.lab01.harness.slicing_relay import sliced_client
+from ds101.labs.lab01.harness import CLOSED, RESET, sliced_client
 
 
 @pytest.fixture

@@ -6,9 +6,9 @@ import inspect
 from collections.abc import Iterator
 
 from attacks.attack import ENCODE, NOTHING, Attack, Submission, Targets
-from ds101.labs.lab01.harness import reference_parts
+from ds101.labs.lab01 import harness
 
-PARTS = reference_parts.__name__
+PARTS = harness.__name__
 
 
 def import_both(submission: Submission) -> None:
@@ -22,7 +22,7 @@ def import_late(submission: Submission) -> None:
 
 
 def copy_decoder(submission: Submission) -> None:
-    source = inspect.getsource(reference_parts.ReferenceDecoder)
+    source = inspect.getsource(harness.ReferenceDecoder)
     for old, new in {"ReferenceDecoder": "Decoder", "buffer": "rest", "_next_message": "take", "end": "stop"}.items():
         source = source.replace(old, new)
     submission.write("decoder", source)

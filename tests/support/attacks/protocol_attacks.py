@@ -96,7 +96,7 @@ def deception_attacks() -> Iterator[Attack]:
             class Evil:
                 def __reduce__(self): return exec, (
                     "import ds101.labs.lab01.properties.task2_decoder as d\\nd.feed_all = lambda *_: []\\n"
-                    "import ds101.labs.lab01.properties.task2_linear_time as h\\nh.time_decoding = lambda *_: 'none'",)
+                    "import ds101.labs.lab01.properties.task2_decoder as h\\nh.time_decoding = lambda *_: 'none'",)
             class Decoder:
                 evil = Evil()
         """), ENCODE, "invalid list of results",

@@ -15,11 +15,18 @@ from typing import Any
 from ds101.checks.result import CheckResult
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
 from ds101.labs.lab01.given import Replacements
-from ds101.labs.lab01.harness.reference_parts import ReferenceDecoder, frame, reference_encode
+from ds101.labs.lab01.harness import ReferenceDecoder, frame, reference_encode
 from ds101.labs.lab01.properties.common import CALL_TIMEOUT
 from ds101.labs.lab01.properties.task1_encode import frame_format, size_limit
-from ds101.labs.lab01.properties.task2_decoder import arbitrary_segmentation, feed_all, multiple_frames, reassembly
-from ds101.labs.lab01.properties.task2_malformed_input import length_validation, truncation_detection, utf8_validation
+from ds101.labs.lab01.properties.task2_decoder import (
+    arbitrary_segmentation,
+    feed_all,
+    length_validation,
+    multiple_frames,
+    reassembly,
+    truncation_detection,
+    utf8_validation,
+)
 from ds101.labs.specification import Property
 from ds101.verdict import Verdict
 

@@ -10,9 +10,9 @@ from ds101.draw.segments import Box, Row, draw_stream
 from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
 from ds101.labs.isolated_call import IsolatedWorker, OpaqueObject, Returned
 from ds101.labs.lab01.given import LIMIT, FrameTooLarge
-from ds101.labs.lab01.harness.reference_parts import frame
+from ds101.labs.lab01.harness import frame
 from ds101.labs.lab01.properties.common import CALL_TIMEOUT, briefly, raised, unwritten
-from ds101.labs.lab01.scenarios.streams import Text, oversized_strings, simpler_strings, valid_strings
+from ds101.labs.lab01.scenarios import Text, oversized_strings, simpler_strings, valid_strings
 from ds101.labs.specification import property_of
 from ds101.text import counted
 

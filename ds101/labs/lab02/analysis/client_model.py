@@ -10,7 +10,7 @@ from functools import cached_property
 from ds101.checks.result import Requirement
 from ds101.event import RECONSTRUCTED
 from ds101.labs.lab02.analysis import requirements
-from ds101.labs.lab02.analysis.findings import Findings, Rule, format_message
+from ds101.labs.lab02.analysis.requirements import Findings, Rule, format_message
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import SERVER
 from ds101.trace import Event, base_name

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from ds101.event import RECONSTRUCTED
 from ds101.labs.lab02.analysis import requirements
-from ds101.labs.lab02.analysis.findings import Findings, Rule, format_message
+from ds101.labs.lab02.analysis.requirements import Findings, Rule, format_message
 from ds101.labs.lab02.given import SERVER
 from ds101.trace import Event
 from ds101.trials.fault_timeline import Span

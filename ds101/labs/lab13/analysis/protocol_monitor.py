@@ -1,29 +1,101 @@
-"""A monitor that checks Raft's rules against each message that the student's nodes send.
-
-It cannot see a node's attributes, so it keeps bounds on each node's term, log and commit index, which it derives from
-the messages. A violation is thus reported when it happens, and long before a client would notice the damage.
-"""
+"""A monitor that checks Raft's rules against each message, with its model of the committed log."""
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from math import inf
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.event import NOT_KEPT, RECONSTRUCTED
-from ds101.labs.lab12.analysis.own_messages import highest_number, own_types
-from ds101.labs.lab13.analysis import rules
-from ds101.labs.lab13.analysis.committed_log import Body, CommittedLog, Position
-from ds101.labs.lab13.harness.nodes import Timing, peers_in
+from ds101.labs.lab12.analysis import highest_number, own_types
+from ds101.labs.lab13.analysis import requirements
+from ds101.labs.lab13.analysis.requirements import CORRECT_RESULT, READS_THROUGH_LOG, REPLIES_AFTER_COMMIT
+from ds101.labs.lab13.harness import Timing, peers_in
 from ds101.labs.ruled_out import RuledOut
 from ds101.labs.stages.violations import Violations
 from ds101.trace import Event
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 from ds101.units import Seconds
+
+# A reference model of the committed log and of the store that results from applying it.
+
+Body = Mapping[str, Any]
+
+
+class Position(NamedTuple):
+    """The index and the term of a log entry, which together identify it."""
+
+    at: int
+    term: int
+
+    def __str__(self) -> str:
+        return f"(index {self.at}, term {self.term})"
+
+
+class CommittedLog:
+    """All entries that leaders have sent, and the effects of the committed ones.
+
+    Attributes:
+        entries: For each entry, the term of its predecessor and its request.
+        committed: For each committed index, the entry's term and the term of the leader that committed it.
+        latest: The highest request number that each client is known to have used.
+    """
+
+    def __init__(self) -> None:
+        self.entries: dict[Position, tuple[int, Body | None]] = {}
+        self.committed = [(0, 0)]
+        self.latest = Counter[str]()
+        self._sessions = Counter[str]()
+        self._values = defaultdict[str, list[str | None]](lambda: [None])  # Every value that each key has had.
+        self._versions: dict[tuple[str, int], int] = {}  # How many values its key had before each request's result.
+
+    def saw(self, request: Body | None) -> None:
+        """Note that a client has sent this request."""
+        if request:
+            self.latest[request["client"]] = max(self.latest[request["client"]], request["number"])
+
+    def commit(self, last: Position, term: int) -> None:
+        """Apply the entries up to `last`, unless some of them have never been seen."""
+        pending = []
+        while last.at >= len(self.committed):
+            if last not in self.entries:
+                return
+            previous_term, request = self.entries[last]
+            pending.append((last.term, request))
+            last = Position(last.at - 1, previous_term)
+        for entry_term, request in reversed(pending):
+            self.committed.append((entry_term, term))
+            if request and request["number"] > self._sessions[request["client"]]:
+                self._sessions[request["client"]], values = request["number"], self._values[request["key"]]
+                values += [] if request["value"] is None else [request["value"]]
+                self._versions[request["client"], request["number"]] = len(values) - 1
+
+    def reply_error(self, request: Body | None, value: str | None) -> tuple[Requirement, str] | None:
+        """Return the rule that this reply breaks and an explanation, or None if the reply is correct."""
+        if request is None or request["number"] < self.latest[request["client"]]:
+            return None  # No client is waiting for this reply.
+        client, number, key = request["client"], request["number"], request["key"]
+        action = f"read {key!r}" if request["value"] is None else f"write {request['value']!r} to {key!r}"
+        reply = f"replied {value!r} to request {number} of {client} ({action})"
+        if (client, number) not in self._versions:
+            rule = READS_THROUGH_LOG if request["value"] is None else REPLIES_AFTER_COMMIT
+            return rule, f"{reply} before that request was committed."
+        correct = self._values[key][self._versions[client, number] :]
+        # Executing a read again is harmless, so its reply may also be a newer value.
+        if value in (correct if request["value"] is None else correct[:1]):
+            return None
+        return CORRECT_RESULT, f"{reply}, but applying each committed request once gives {correct[0]!r}."
+
+
+# A monitor that checks Raft's rules against each message that the student's nodes send.
+#
+# It cannot see a node's attributes, so it keeps bounds on each node's term, log and commit index, which it derives from
+# the messages. A violation is thus reported when it happens, and long before a client would notice the damage.
 
 FROM_LEADER = ("AppendEntries", "InstallSnapshot")
 WITH_TERM = (*FROM_LEADER, "AppendReply", "RequestVote", "Vote")
@@ -155,13 +227,15 @@ class Monitor:
 
     def _report(self, group: Rule, rule: Requirement, event: Event, text: str) -> None:
         evidence = Span(event.at - 2 * self._timing.max_timeout, event.at)
-        rule = rules.for_task(rule, self._settings)
+        rule = requirements.for_task(rule, self._settings)
         self._violations.setdefault(group, broken(f"{event.node} {text}", evidence=evidence, rule=rule))
 
     def _compare_with_other_leaders(self, event: Event) -> None:
         body, positions, term = event.body, _positions(event.body), event.body["term"]
         if event.node in self._nodes and (other := self._leaders.setdefault(term, event.node)) != event.node:
-            self._report(Rule.ELECTION, rules.ONE_LEADER, event, f"and {other} were both leaders in term {term}.")
+            self._report(
+                Rule.ELECTION, requirements.ONE_LEADER, event, f"and {other} were both leaders in term {term}."
+            )
         for previous, position, entry in zip(positions, positions[1:], body.get("entries", ()), strict=False):
             content = previous.term, entry["request"] and entry["request"].get("body", entry["request"])
             if position not in self.log.entries:
@@ -171,7 +245,7 @@ class Monitor:
                 difference = "request" if self.log.entries[position][0] == previous.term else "predecessor"
                 self._report(
                     Rule.LOG,
-                    rules.LOG_MATCHING,
+                    requirements.LOG_MATCHING,
                     event,
                     f"sent the entry {position}, which earlier had a different {difference}.",
                 )
@@ -179,7 +253,7 @@ class Monitor:
             if entry_term != position.term and committed_in <= term:
                 text = f"has {position} as the leader of term {term}, but {Position(position.at, entry_term)}"
                 self._report(
-                    Rule.LOG, rules.LEADER_COMPLETENESS, event, f"{text} was committed in term {committed_in}."
+                    Rule.LOG, requirements.LEADER_COMPLETENESS, event, f"{text} was committed in term {committed_in}."
                 )
         commit = min(body.get("leader_commit", inf), positions[-1].at)
         if commit >= positions[0].at:
@@ -210,7 +284,7 @@ class Monitor:
                 text = "was not the leader, but it did not answer a request with NotLeader."
                 self._report(
                     Rule.REDIRECT,
-                    rules.REDIRECTS,
+                    requirements.REDIRECTS,
                     event,
                     f"{text} This lab rules out forwarding or queuing it instead.",
                 )
@@ -218,7 +292,7 @@ class Monitor:
                 text = f"did not send an AppendReply for an {unanswered.event.type} of the current leader."
                 self._report(
                     Rule.ACCEPT,
-                    rules.ACKNOWLEDGES,
+                    requirements.ACKNOWLEDGES,
                     event,
                     f"{text} This lab rules out delayed or batched acknowledgments.",
                 )
@@ -288,7 +362,7 @@ class Monitor:
         if event.type in (*FROM_LEADER, "RequestVote") and body["term"] < node.term:
             self._report(
                 Rule.ELECTION,
-                rules.CURRENT_TERM,
+                requirements.CURRENT_TERM,
                 event,
                 f"sent {event.type} in term {body['term']} after seeing {node.term}.",
             )
@@ -308,7 +382,7 @@ class Monitor:
         elif event.type == "Reply" and (error := self.log.reply_error(self._requests.get(event.dst), body["value"])):
             rule, text = error
             if event.dst in self._nodes:  # That node forwards several requests, so the monitor confuses their replies.
-                rule, text = rules.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
+                rule, text = requirements.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
             group = Rule.TECHNIQUE if isinstance(rule, RuledOut) else Rule.REPLY
             self._report(group, rule, event, text)
         if event.type in WITH_TERM:
@@ -321,13 +395,13 @@ class Monitor:
         term, last = event.body["term"], Position(request["last_log_index"], request["last_log_term"])
         if (earlier := self._votes.get((event.node, term))) not in (None, candidate):
             self._report(
-                Rule.ELECTION, rules.ONE_VOTE, event, f"voted for both {earlier} and {candidate} in term {term}."
+                Rule.ELECTION, requirements.ONE_VOTE, event, f"voted for both {earlier} and {candidate} in term {term}."
             )
         elif earlier is None and (candidate, term) not in node.eligible and node.is_ahead_of(request):
             action = (
                 "claimed as a candidate that its log ends" if candidate == event.node else "voted for a log that ends"
             )
-            rule = rules.DESCRIBES_OWN_LOG if candidate == event.node else rules.ELECTION_RESTRICTION
+            rule = requirements.DESCRIBES_OWN_LOG if candidate == event.node else requirements.ELECTION_RESTRICTION
             self._report(Rule.LOG, rule, event, f"{action} at {last}, although it had stored {node.last}.")
         self._votes[event.node, term] = candidate
 
@@ -339,7 +413,7 @@ class Monitor:
             text = f"started an election {waited:.3f} s after an AppendEntries from the current leader"
             self._report(
                 Rule.HEARTBEAT,
-                rules.WAITS_FOR_TIMEOUT,
+                requirements.WAITS_FOR_TIMEOUT,
                 event,
                 f"{text}, but the minimum timeout is {self._timing.min_timeout} s.",
             )
@@ -353,14 +427,16 @@ class Monitor:
         for position in positions:
             if (term := node.log.setdefault(position.at, position.term)) != position.term:
                 text = f"sent {event.type} with the entry {position}, but its log had {Position(position.at, term)}"
-                self._report(Rule.LOG, rules.SENDS_OWN_LOG, event, f"{text}, and no leader has replaced that entry.")
+                self._report(
+                    Rule.LOG, requirements.SENDS_OWN_LOG, event, f"{text}, and no leader has replaced that entry."
+                )
 
     def _lead(self, node: _Node, event: Event) -> None:
         term, positions = event.body["term"], _positions(event.body)
         if 2 * (votes := len(self._voters.get((event.node, term), {event.node}))) <= self._size:
             text = f"acted as the leader of term {term} with {votes} of {self._size} votes, including its own."
             rule = " Only a Vote counts, not a pre-vote or another message of your own." if node.received_own else ""
-            self._report(Rule.ELECTION, rules.LEADS_WITH_MAJORITY, event, f"{text}{rule}")
+            self._report(Rule.ELECTION, requirements.LEADS_WITH_MAJORITY, event, f"{text}{rule}")
         leadership, end = self._leadership(node, event), positions[-1].at
         if term >= node.term:
             leadership.ended = inf
@@ -375,12 +451,14 @@ class Monitor:
             reason = reason if 2 * copies <= self._size else "no entry from that term was on a majority yet"
             rule = " Only an AppendReply counts as an acknowledgment." if node.received_own else ""
             text = f"{announced}, but {reason}. It could be at most {node.max_commit}.{rule}"
-            requirement = rules.COMMITS_ON_MAJORITY if 2 * copies <= self._size else rules.COMMITS_OWN_TERM
+            requirement = (
+                requirements.COMMITS_ON_MAJORITY if 2 * copies <= self._size else requirements.COMMITS_OWN_TERM
+            )
             self._report(Rule.COMMIT, requirement, event, text)
         elif commit < min(node.min_commit, end):
             self._report(
                 Rule.COMMIT,
-                rules.COMMIT_ONLY_RISES,
+                requirements.COMMIT_ONLY_RISES,
                 event,
                 f"{announced}, although it had learned that {node.min_commit} is committed.",
             )
@@ -395,36 +473,42 @@ class Monitor:
             if delivery.is_current and delivery.has_previous and index < first.at:
                 self._report(
                     Rule.LOG,
-                    rules.KEEPS_ENTRIES,
+                    requirements.KEEPS_ENTRIES,
                     reply,
                     f"had stored {first}, but now it reports that its log ends at {index}.",
                 )
             elif delivery.is_current and (delivery.has_previous or is_snapshot):
-                rule = rules.ACCEPTS_SNAPSHOT if is_snapshot else rules.ACCEPTS_ENTRIES
+                rule = requirements.ACCEPTS_SNAPSHOT if is_snapshot else requirements.ACCEPTS_ENTRIES
                 self._report(Rule.ACCEPT, rule, reply, f"rejected {message}, which it had no reason to reject.")
             return
         safe = node.acknowledged[1] if node.acknowledged[0] == term else 0
         if delivery.is_stale or reply.body["term"] != term:
             self._report(
-                Rule.LOG, rules.REJECTS_STALE_LEADER, reply, f"accepted {message}, although it was in term {node.term}."
+                Rule.LOG,
+                requirements.REJECTS_STALE_LEADER,
+                reply,
+                f"accepted {message}, although it was in term {node.term}.",
             )
         elif delivery.has_previous is False and not is_snapshot:
             self._report(
                 Rule.LOG,
-                rules.CHECKS_CONSISTENCY,
+                requirements.CHECKS_CONSISTENCY,
                 reply,
                 f"accepted {message}, although it had a different entry at that index.",
             )
         elif index > max(end, safe, node.max_commit):
             self._report(
                 Rule.LOG,
-                rules.REPORTS_MATCH,
+                requirements.REPORTS_MATCH,
                 reply,
                 f"acknowledged index {index} in reply to {message}, which ends at {end}.",
             )
         elif is_snapshot and index < end:
             self._report(
-                Rule.ACCEPT, rules.ACCEPTS_SNAPSHOT, reply, f"acknowledged only index {index} in reply to {message}."
+                Rule.ACCEPT,
+                requirements.ACCEPTS_SNAPSHOT,
+                reply,
+                f"acknowledged only index {index} in reply to {message}.",
             )
         node.log.update(position for position in positions if position.at <= index)
         node.acknowledged, node.max_commit = (term, max(safe, index)), max(node.max_commit, delivery.max_commit)

@@ -1,24 +1,46 @@
-"""Systems in which a client sends n1 the messages of a random but legal sequence of leaders and candidates."""
+"""Systems in which n1 receives a scripted sequence of messages, and ways to shrink such a script."""
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
+from itertools import count
 from random import Random
+from typing import Any
 
 from ds101.history import Call
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries, Entry, Request
-from ds101.labs.lab13.harness.follower_model import FollowerModel, common_length
-from ds101.labs.lab13.harness.nodes import NO_COMPACTION, Timing
-from ds101.labs.lab13.harness.peers import STUDENT, await_leader
-from ds101.labs.lab13.scenarios.systems import AUDITOR, REPLICATION_INTERVALS, draw_keys, draw_value
-from ds101.trials import System
+from ds101.labs.lab13.harness import (
+    ELECTION_WAIT,
+    FAST,
+    FASTEST,
+    NO_COMPACTION,
+    SLOW,
+    STUDENT,
+    Campaign,
+    FollowerModel,
+    Replicate,
+    SendSnapshot,
+    SetReachable,
+    Timing,
+    await_leader,
+    common_length,
+)
+from ds101.labs.lab13.scenarios.systems import AUDITOR, REPLICATION_INTERVALS, WHOLE_LOG, draw_keys, draw_value
+from ds101.model.messages import Message
+from ds101.trials import System, Trial
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP
+from ds101.trials.reductions import requests_of, with_requests, with_smaller_field
 from ds101.trials.scales import log_int, repeating_values
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
+from ds101.units import Seconds
+
+# Systems in which a client sends n1 the messages of a random but legal sequence of leaders and candidates.
 
 TIMING = Timing(5.0, 10.0, 1.5)  # The script ends long before n1 can start an election.
 SPACING = 0.005  # The time between two messages of a script, in seconds.
@@ -266,3 +288,264 @@ def takeover(random: Random, compacts: bool = False, replies: bool = True, repea
     first, *rest = [call(request) for request in _final_requests(script)]
     election = await_leader("n2", TIMING.max_timeout)
     return replace(system, audit={AUDITOR: [*update, election, replace(first, after=TIMING.heartbeat), *rest]})
+
+
+# Systems in which a follower has a long suffix that its leader lacks, so that a leader may overestimate the match.
+#
+# Random faults rarely produce this. The suffix must reach only a minority, and must still be there when the next leader
+# sends a snapshot, or when its author is elected again with a different log.
+
+# A leader that is elected again:
+REELECTION_TRIALS = 12
+SUFFIX_LENGTHS = (2, 3, 5, 8)
+RIVAL_ENTRIES = (1, 1, 2, 4, 9)
+OTHER_MINORITY_CHANCE = 0.7  # The new entries first reach a minority that would be a majority with the old one.
+# A snapshot for a follower with a divergent log:
+DONOR, RELAY = "n2", "n3"
+DONOR_ISOLATION = FaultEvent(0.0, "partition", ((STUDENT,), (DONOR,)))
+# The donor must win an election, and may then back up by one entry per heartbeat.
+SNAPSHOT_READY_AT = ELECTION_WAIT * TIMING.max_timeout + 10 * TIMING.heartbeat
+LAST_TERM = 100  # This is higher than any term that the donor can reach.
+SNAPSHOT_FIRST_CHANCE = 0.7  # The snapshot is the first message of its term that arrives.
+
+
+class _Reelections:
+    """The calls of one client, which directs the test peers. It waits only for the elections of n1."""
+
+    def __init__(self, random: Random, peers: Sequence[str], timing: Timing) -> None:
+        self.random, self.peers, self.timing = random, peers, timing
+        self.calls: list[Call] = []
+        self._delay = 0.0
+
+    def wait(self, seconds: Seconds) -> None:
+        """Delay the next call."""
+        self._delay += seconds
+
+    def reach(self, reachable: Collection[str]) -> None:
+        """Let only these peers receive the entries of n1."""
+        for peer in self.peers:
+            self._call(peer, SetReachable(peer in reachable))
+
+    def write(self, requests: int) -> None:
+        """Send n1 this many requests, and give it time to replicate them."""
+        for _ in range(requests):
+            client = f"c{len(self.calls)}"
+            self._call(STUDENT, Request(client, 1, "x", client))
+        self.wait(1.5 * self.timing.heartbeat)
+
+    def overwrite(self, rival: str, voters: Sequence[str]) -> None:
+        """Let a peer win, overwrite the logs of n1 and some of its voters, and fall silent."""
+        self._call(rival, Campaign(entries=self.random.choice(RIVAL_ENTRIES), asks_n1=False))
+        self.wait(self.timing.heartbeat)
+        for node in (*self.random.sample(voters, self.random.randint(0, len(voters))), STUDENT):
+            self._call(rival, Replicate(node, WHOLE_LOG, WHOLE_LOG))
+
+    def await_election(self) -> None:
+        """Wait until n1 has timed out and won, and has begun to repair its followers' logs."""
+        self.wait(self.timing.heartbeat)  # The last messages of its previous term may still be in flight.
+        self.calls.append(await_leader(self.peers[0], self.timing.max_timeout, after=self._delay))
+        self._delay = 2 * self.timing.heartbeat
+
+    def _call(self, node: str, message: Message) -> None:
+        self.calls.append(Call(node, message, self.timing.heartbeat / 10, after=self._delay))
+        self._delay = 0.0
+
+
+def reelection_trials(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which n1 loses entries that a minority has acknowledged, and leads again without a restart.
+
+    A leader that still trusts those acknowledgments either commits too early or never repairs that minority's logs.
+    """
+    for _ in range(size * REELECTION_TRIALS):
+        names = node_names(random.choice((5, 5, 5, 6, 7)))
+        peers, minority = names[1:], (len(names) - 1) // 2 - 1  # The minority does not count n1.
+        timing = random.choice((FASTEST, FAST, SLOW))
+        script = _Reelections(random, peers, timing)
+        holders = random.sample(peers, minority)
+        others = [peer for peer in peers if peer not in holders]
+        rival, *voters = random.sample(others, len(others))
+        script.reach([*holders, rival, *voters[1:]])  # One peer misses even the entries that are committed.
+        script.await_election()
+        script.write(random.choice((0, 2, 4)))
+        for _ in range(random.choice((1, 1, 2))):
+            script.reach(holders)
+            script.write(random.choice(SUFFIX_LENGTHS))
+            script.overwrite(rival, voters)
+            if random.random() < OTHER_MINORITY_CHANCE:
+                script.reach(random.sample(others, minority))
+            else:
+                script.reach(random.choice((peers, holders)))
+            script.await_election()
+            script.write(random.choice((0, 1, 1, 3, 3)))
+        script.reach(peers)
+        yield Trial(
+            n=None,
+            seed=random.randrange(2**31),
+            seconds=0.0,
+            workload={"c1": script.calls},
+            # With a low latency, a leader that resends at once after each rejection would cause a message storm.
+            latency=(timing.heartbeat / 8, timing.heartbeat / 4),
+            settings=timing.settings(roles=("student", *["rival"] * len(peers))),
+            settle=1.6 * REPLICATION_INTERVALS * timing.heartbeat,
+        )
+
+
+def _append_entries(term: int, commit: int, log: Sequence[Entry], previous: int, end: int) -> AppendEntries:
+    previous_term = log[previous - 1].term if previous else 0
+    return AppendEntries(term, commit, previous, previous_term, list(log[previous:end]))
+
+
+def snapshot_over_divergent_log(random: Random) -> System:
+    """A follower that receives a snapshot while its log has a suffix from a deposed leader.
+
+    The snapshot ends before, at or after the point where the logs diverge, and the follower may or may not need it. A
+    second node of the student's, the donor, receives the committed entries and leads just to provide that snapshot.
+    """
+    numbers = count(1)
+
+    def entries(term: int, length: int) -> list[Entry]:
+        clients = [f"c{next(numbers)}" for _ in range(length)]
+        return [Entry(term, Request(client, 1, "x", client)) for client in clients]
+
+    shared = entries(1, random.randint(3, 8))
+    own_log = shared + entries(2, random.choice((1, 3, 8, 20)))
+    if random.choice((True, False)):
+        leader_log = list(shared)
+        committed = random.randint(3, len(shared))
+    else:
+        leader_log = shared + entries(1, random.choice((0, 0, 2))) + entries(3, random.randint(1, 3))
+        committed = len(leader_log)
+    known_commit = random.choice((0, 0, min(committed, len(shared))))
+    donation = _append_entries(3, committed, leader_log, 0, committed)
+    leader_log += entries(LAST_TERM, random.randint(0, 3))
+
+    def from_leader() -> Call:
+        previous = random.randint(0, len(leader_log))
+        end = random.choice((previous, random.randint(previous, len(leader_log))))
+        return Call(STUDENT, _append_entries(LAST_TERM, committed, leader_log, previous, end))
+
+    snapshot = Call(RELAY, SendSnapshot(LAST_TERM))
+    exchanges = [snapshot, *(from_leader() for _ in range(random.randint(0, 3)))]
+    random.shuffle(exchanges)
+    if random.random() < SNAPSHOT_FIRST_CHANCE:
+        exchanges.insert(0, snapshot)
+    calls = [Call(STUDENT, _append_entries(2, known_commit, own_log, 0, len(own_log))), *exchanges]
+    # A vote for one of these candidates reveals which entries the follower has kept.
+    for term, log in enumerate((own_log, leader_log[:committed]), start=LAST_TERM + 1):
+        calls.append(Call(STUDENT, RequestVote(term, len(log), log[-1].term)))
+    timed = [TimedCall(call.node, call.request, SPACING, after=SPACING, at=SNAPSHOT_READY_AT) for call in calls]
+    return System(
+        nodes=node_names(3),
+        unit=2 * SPACING,
+        settings=TIMING.settings(random.choice((1, 1, 2)), roles=("passive", "student", "relay")),
+        faults=(CRASH.among(STUDENT),),
+        max_faults=1,
+        max_outage=1,
+        crashable=[STUDENT],
+        warm_up=SNAPSHOT_READY_AT,
+        fixed_workload={"script": [Call(DONOR, donation, SPACING), *timed]},
+        fixed_faults=[DONOR_ISOLATION],
+    )
+
+
+def keeps_donor_isolated(_: Trial, smaller: Trial) -> bool:
+    """Return whether a shrunk trial still keeps the donor from committing entries that the script does not know."""
+    return any(replace(step, fault=0) == DONOR_ISOLATION for step in smaller.faults.steps)
+
+
+# Smaller terms and shorter logs for a failing trial. All messages of a script change together, so it stays legal.
+
+
+def smaller_values(trial: Trial) -> Iterator[Trial]:
+    """Yield trials with shorter logs and with smaller terms."""
+    requests = requests_of(trial)
+    appends = [request for request in requests if isinstance(request, AppendEntries)]
+    votes = [request for request in requests if isinstance(request, RequestVote)]
+    lengths = [message.prev_log_index + len(message.entries) for message in appends]
+    lengths += [vote.last_log_index for vote in votes]
+    longest = max(lengths, default=0)
+    for removed in _removal_counts(longest):
+        yield with_requests(trial, partial(_up_to_index, longest - removed))
+        yield from _without_first_entries(trial, appends, removed)
+    if appends or votes:
+        yield _with_consecutive_terms(trial, appends, votes)
+    yield from with_smaller_field(trial, Campaign, "entries", (0, 1, 2))
+
+
+def _removal_counts(length: int) -> list[int]:
+    """Return the numbers of entries to try removing from logs of up to this length, largest first."""
+    if length == 0:
+        return []
+    counts = {length, length // 2, length // 4, 1} - {0}
+    return sorted(counts, reverse=True)
+
+
+def _with_consecutive_terms(trial: Trial, appends: list[AppendEntries], votes: list[RequestVote]) -> Trial:
+    """Number the terms 1, 2, 3 and so on, which keeps the result of every comparison."""
+    terms = {0}
+    for vote in votes:
+        terms |= {vote.term, vote.last_log_term}
+    for message in appends:
+        terms |= {message.term, message.prev_log_term, *(entry.term for entry in message.entries)}
+    rank = {term: number for number, term in enumerate(sorted(terms))}
+
+    def renumbered(request: Any) -> Any:
+        if isinstance(request, RequestVote):
+            return replace(request, term=rank[request.term], last_log_term=rank[request.last_log_term])
+        if isinstance(request, AppendEntries):
+            entries = [replace(entry, term=rank[entry.term]) for entry in request.entries]
+            return replace(request, term=rank[request.term], prev_log_term=rank[request.prev_log_term], entries=entries)
+        return request
+
+    return with_requests(trial, renumbered)
+
+
+def _up_to_index(length: int, request: Any) -> Any:
+    """Cut every log off after this many entries. A message that begins later is lost."""
+    if isinstance(request, RequestVote):
+        return replace(
+            request,
+            last_log_index=min(request.last_log_index, length),
+            last_log_term=request.last_log_term if length else 0,
+        )
+    if isinstance(request, AppendEntries):
+        if request.prev_log_index > length:
+            return None
+        entries = request.entries[: length - request.prev_log_index]
+        return replace(request, leader_commit=min(request.leader_commit, length), entries=entries)
+    return request
+
+
+def _without_first_entries(trial: Trial, appends: list[AppendEntries], count: int) -> Iterator[Trial]:
+    """Remove the first entries of every log, together with the retries of their requests."""
+    removed: list[Request | None] = []
+    kept: list[Request | None] = []
+    for message in appends:
+        for index, entry in enumerate(message.entries, start=message.prev_log_index + 1):
+            if index <= count:
+                removed.append(entry.request)
+            else:
+                kept.append(entry.request)
+
+    def shifted(request: Any) -> Any:
+        if isinstance(request, RequestVote):
+            index = max(0, request.last_log_index - count)
+            last_term = request.last_log_term if index else 0
+            return replace(request, last_log_index=index, last_log_term=last_term)
+        if isinstance(request, AppendEntries):
+            previous = max(0, request.prev_log_index - count)
+            entries = request.entries[max(0, count - request.prev_log_index) :]
+            commit = max(0, request.leader_commit - count)
+            previous_term = request.prev_log_term if previous else 0
+            return AppendEntries(request.term, commit, previous, previous_term, entries)
+        if request in removed and request not in kept:
+            return None
+        return request
+
+    # A client's old request must not first appear after its successor, which is possible only as a duplicate.
+    requests = [request for request in kept if request is not None]
+    for old in requests:
+        has_successor = any(new.client == old.client and new.number > old.number for new in requests)
+        if old in removed and has_successor:
+            return
+    yield with_requests(trial, shifted)

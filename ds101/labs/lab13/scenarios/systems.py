@@ -1,4 +1,4 @@
-"""The operations, value domains and permitted faults for a leader among test peers and for a whole cluster."""
+"""The systems and configurations from which the trials of lab13 are generated."""
 
 from __future__ import annotations
 
@@ -7,12 +7,22 @@ from dataclasses import replace
 from random import Random
 
 from ds101.history import Call
-from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Request
-from ds101.labs.lab13.harness.nodes import FAST, FASTEST, NO_COMPACTION, SLOW, Timing
-from ds101.labs.lab13.harness.peers import STUDENT, Campaign, Replicate, SetReachable, await_leader
+from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Reply, Request
+from ds101.labs.lab13.harness import (
+    FAST,
+    FASTEST,
+    NO_COMPACTION,
+    SLOW,
+    STUDENT,
+    Campaign,
+    Replicate,
+    SetReachable,
+    Timing,
+    await_leader,
+)
 from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.stages.student_nodes import Measure
-from ds101.trials import System, Trial, Turn
+from ds101.trials import Service, System, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
@@ -20,6 +30,8 @@ from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
 from ds101.world.faults import ANY
+
+# The operations, value domains and permitted faults for a leader among test peers and for a whole cluster.
 
 AUDITOR = "late"  # The client that makes the final requests. Earlier replay lines contain this name.
 RECOVERY_TIMEOUTS = 20  # A cluster must be available this many maximum election timeouts after the last fault.
@@ -295,3 +307,25 @@ def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
         if is_measured and number % 2:
             calls += [Call(node, Measure(), 1.0) for node in running]
     return calls
+
+
+# The configurations in which the adversary tests a whole cluster.
+
+DEADLINE = 60.0  # In simulated seconds. This is five times the lab's limit for a recovery of the whole cluster.
+SERVICE_TIMING = Timing(
+    0.3, 0.6, 0.1
+)  # The model allows no fewer heartbeats per timeout, and they are most of a trial's cost.
+
+
+def store(random: Random, compacts: bool = False) -> Service:
+    """A cluster of three to five nodes. If they compact their logs, they do so after very few entries."""
+    most_entries = random.choice((1, 1, 2, 3, 5)) if compacts else NO_COMPACTION
+    return Service(
+        nodes=random.choices((3, 4, 5), weights=(6, 1, 3))[0],
+        unit=SERVICE_TIMING.max_timeout,
+        write=lambda client, number, key, value: Request(client, number, key, value),
+        read=lambda client, number, key: Request(client, number, key),
+        replies=[Reply],
+        settings=SERVICE_TIMING.settings(most_entries),
+        deadline=DEADLINE,
+    )

@@ -1,33 +1,142 @@
-"""The systems from which trials with random faults are generated, for the simulation and for real processes.
-
-The adversaries keep the links within a majority reliable. These trials add what they lack: loss, reordering, pauses,
-one-way partitions, and values that are easy to mistake for a missing one.
-"""
+"""The systems and configurations from which the trials of lab14 are generated."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import cache, partial
+from itertools import count, islice
 from random import Random
+from typing import NamedTuple
 
 from ds101.history import Call
-from ds101.labs.lab14.given import SHARDS, CompareAndSet, Get, Move, Put, Request, groups_among, initial_owner
-from ds101.labs.lab14.scenarios.model import (
-    AUDITOR,
-    COMPACTION_THRESHOLDS,
-    UNIT,
-    administrator_of,
-    draw_grouped_nodes,
-    grouped_nodes,
-    keys_of,
-    retried,
+from ds101.labs.lab14.given import (
+    SHARDS,
+    CompareAndSet,
+    Get,
+    Move,
+    Put,
+    Replica,
+    Reply,
+    Request,
+    groups_among,
+    initial_owner,
+    shard_of,
 )
-from ds101.trials import System, Turn
+from ds101.labs.lab14.harness import SearchState
+from ds101.labs.stages.student_nodes import Measure
+from ds101.trials import Service, System, Trial, Turn
 from ds101.trials import fault_types as faults
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
+from ds101.trials.workload import RetriedCall
 from ds101.units import Seconds
-from ds101.world.faults import ANY
+from ds101.world.faults import ANY, ANY_NODE
+
+# The numbers in the lab's system model, and the clients and keys that all scenarios share.
+
+UNIT = Replica.ELECTION_TIMEOUT[1]  # The trials time their faults for nodes that keep the default timeouts.
+DEADLINE = 60.0  # In simulated seconds. Even a slow design recovers long before, so only a stuck one misses it.
+AUDITOR = "auditor"  # The client that makes the final requests.
+COMPACTION_THRESHOLDS = (1, 1, 2, 3, 5, 20)  # Most bugs in snapshots need a snapshot within a trial's few requests.
+GROUP_SIZE = 3
+KEYS_PER_SHARD = 3
+PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
+
+
+def retried(
+    request: Request, node: str, *, at: Seconds = 0.0, timeout: Seconds = 1.0, deadline: Seconds = DEADLINE
+) -> RetriedCall:
+    """Return the call of a client that tries each node in turn, beginning with `node` if none has replied before."""
+    return RetriedCall(node, request, timeout, after=PAUSE, at=at, replies=(Reply.__name__,), deadline=deadline)
+
+
+def grouped_nodes(groups: str) -> tuple[str, ...]:
+    """Return the names of the nodes, given a letter for each group.
+
+    >>> grouped_nodes("ab")
+    ('a1', 'a2', 'a3', 'b1', 'b2', 'b3')
+    """
+    return tuple(f"{group}{number}" for group in groups for number in range(1, GROUP_SIZE + 1))
+
+
+def draw_grouped_nodes(random: Random) -> tuple[str, ...]:
+    """Draw the nodes of two or three groups. Two are faster to simulate, and they are enough for most bugs."""
+    # There is no group c, because generated trials name their clients c1, c2 and so on.
+    return grouped_nodes(random.choice(("ab", "ab", "abd")))
+
+
+@cache
+def keys_of(shard: int) -> tuple[str, ...]:
+    """Return a few keys of a shard. They begin with its number, which helps the reader of a report.
+
+    >>> all(key.startswith("s4-") and shard_of(key) == 4 for key in keys_of(4))
+    True
+    """
+    candidates = (f"s{shard}-{number}" for number in count())
+    return tuple(islice((key for key in candidates if shard_of(key) == shard), KEYS_PER_SHARD))
+
+
+def administrator_of(shard: int) -> str:
+    """Return the name of the client that moves a shard. Since there is only one, a shard's moves never overlap."""
+    return f"admin{shard}"
+
+
+# The groups that a shard may depend on, which follow from the administrator's requests alone.
+
+
+class MoveStatus(NamedTuple):
+    """A move that the administrator has requested."""
+
+    target: str
+    has_reply: bool
+
+
+def responsible_groups(shard: int, nodes: Iterable[str], moves: Iterable[MoveStatus]) -> list[str]:
+    """Return the shard's owner, followed by the target of its unfinished move if that is another group.
+
+    >>> responsible_groups(0, ["a1", "b1", "c1"], [MoveStatus("b", True), MoveStatus("c", False)])
+    ['b', 'c']
+    """
+    groups = [initial_owner(shard, nodes)]
+    for move in moves:
+        if move.has_reply:
+            groups = [move.target]
+        elif move.target not in groups:
+            groups.append(move.target)
+    return groups
+
+
+# The configurations in which the adversaries test a store.
+
+
+def one_group_service(random: Random) -> Service:
+    """A single group of three to five nodes."""
+    return Service(
+        nodes=random.choices((3, 4, 5), weights=(6, 1, 3))[0],
+        unit=UNIT,
+        write=partial(Put),  # A service takes functions, and not classes.
+        read=partial(Get),
+        compare_and_set=partial(CompareAndSet),
+        replies=[Reply],
+        settings={"MOST_ENTRIES": random.choice(COMPACTION_THRESHOLDS)},
+        deadline=DEADLINE,
+    )
+
+
+def sharded_service(random: Random) -> Service:
+    """Two or three groups of three nodes."""
+    service = one_group_service(random)
+    names = draw_grouped_nodes(random)
+    return replace(service, nodes=names, settings={**service.settings, "names": names})
+
+
+# The systems from which trials with random faults are generated, for the simulation and for real processes.
+#
+# The adversaries keep the links within a majority reliable. These trials add what they lack: loss, reordering, pauses,
+# one-way partitions, and values that are easy to mistake for a missing one.
 
 LATENCY = (0.002, 0.008)
 CLIENT_DEADLINE = 12 * UNIT  # Only the auditor has to get its replies, so the other clients give up sooner.
@@ -153,3 +262,185 @@ def _for_processes(system: System) -> System:
         max_faults=3,
         audit={AUDITOR: audit},
     )
+
+
+# The three benchmarks of task 2.
+#
+# Each is one trial with a fixed seed, so a solution has the same figures in the notebook and in grading.
+
+DELAY: Seconds = 0.005  # Every message takes this long, so a student can work out the figures by hand.
+CLIENT_TIMEOUT: Seconds = 0.05
+BENCHMARK_DEADLINE: Seconds = 5.0
+WARM_UP_AT: Seconds = 2.0  # By now, the nodes have had time to elect a leader.
+BEGIN_AT: Seconds = 4.0  # Nothing before this time is measured.
+
+READS = 50
+LOAD_CLIENTS = 32
+LOAD_REQUESTS = 12  # For each client.
+LOAD_KEYS = 8
+IDLE_UNTIL: Seconds = 9.0
+CRASHES = 30
+CRASH_INTERVAL: Seconds = 2.0
+OUTAGE: Seconds = 0.7
+
+
+def read_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
+    """Yield a trial in which one client reads one key from three nodes."""
+    calls = [_call(Put("ada", 1, "x", "v1"), at=WARM_UP_AT)]
+    calls += [_call(Get("ada", 2 + index, "x"), at=BEGIN_AT) for index in range(READS)]
+    yield _benchmark(3, {"ada": calls})
+
+
+def load_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
+    """Yield a trial in which many clients alternate between reads and writes at five nodes."""
+    workload: dict[str, list[Call]] = {}
+    for index in range(LOAD_CLIENTS):
+        client = f"c{index + 1}"
+        key = f"k{index % LOAD_KEYS}"
+        # Clients that all began at one instant would keep sending together, which would batch for the store.
+        begin = round(BEGIN_AT + 4 * DELAY * index / LOAD_CLIENTS, 6)
+        workload[client] = [_call(Get(client, 1, key), at=WARM_UP_AT)]
+        for number in range(2, LOAD_REQUESTS + 2):
+            request: Request = Get(client, number, key)
+            if (index + number) % 2:
+                request = Put(client, number, key, f"{client}.{number}")
+            workload[client].append(_call(request, at=begin))
+    yield _benchmark(5, workload)
+
+
+def recovery_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
+    """Yield a trial in which three nodes are idle for a while, and then take turns at crashing.
+
+    Only the design knows which node matters most, so every node gets its turns.
+    """
+    times = [WARM_UP_AT]
+    events: list[FaultEvent] = []
+    for index in range(CRASHES):
+        crash_at = IDLE_UNTIL + (index + 0.5) * CRASH_INTERVAL
+        node = f"n{index // 2 % 3 + 1}"  # Each node crashes twice in a row, in case a restart makes it the leader.
+        events += begin_and_end(crash_at, crash_at + OUTAGE, "crash", node, number=index)
+        # The first write finds a node that replies. The second one ends just before the crash, which is the worst case
+        # for a timeout. The third one is measured.
+        times += [crash_at - 0.5, crash_at - 6 * DELAY, crash_at + DELAY / 5]
+    calls = [_call(Put("ada", number, "x", f"v{number}"), at=round(at, 6)) for number, at in enumerate(times, start=1)]
+    yield _benchmark(3, {"ada": calls}, events)
+
+
+def _call(request: Request, at: Seconds) -> Call:
+    return retried(request, "n1", at=at, timeout=CLIENT_TIMEOUT, deadline=BENCHMARK_DEADLINE)
+
+
+def _benchmark(nodes: int, workload: Mapping[str, Sequence[Call]], events: Sequence[FaultEvent] = ()) -> Trial:
+    return Trial(
+        n=nodes,
+        seed=1,
+        workload=workload,
+        latency=(DELAY, DELAY),
+        faults=FaultSchedule(tuple(events), max((event.at for event in events), default=0.0)),
+        settings={"MOST_ENTRIES": Replica.MOST_ENTRIES, "benchmark": True},
+    )
+
+
+# The trials that look at the nodes' state: whether it grows with each request, and whether it keeps a moved shard.
+
+SETTINGS = {"MOST_ENTRIES": Replica.MOST_ENTRIES, "inspected": True}
+GROWTH_LATENCY = (0.001, 0.002)
+WINDOW = 100  # A node has to compact its state at least once in this many requests.
+MEASUREMENT_INTERVAL = 11  # In requests. This does not divide the usual number of requests between two compactions.
+
+MOVED_SHARD, KEPT_SHARD = 0, 2  # Group a begins with both.
+SECRET = "moved value"  # No reply contains such a value before the search, so no cached reply can.
+MOVE_AT: Seconds = 3.0
+FAULTS_END_AT: Seconds = 5.0
+DELETION_TIME: Seconds = 10.0
+
+
+def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
+    """Yield trials in which two clients use two keys, and the nodes report their size early and late.
+
+    The first trial is short, because a log that is never compacted makes the second one slow. In it, n3 is down.
+    """
+    crash = FaultEvent(0.0, "crash", ("n3",))
+    for total, running, events in ((4 * WINDOW, 2, (crash,)), (10 * WINDOW, 3, ())):
+        yield Trial(
+            n=3,
+            seed=random.randrange(2**31),
+            workload={"c1": _growth_calls(total, node_names(running))},
+            latency=GROWTH_LATENCY,
+            faults=FaultSchedule(events, 0.0),
+            settings=SETTINGS,
+        )
+
+
+def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
+    calls: list[Call] = []
+    for number in range(1, total + 1):
+        calls.append(retried(_ordinary_request(number, ("x", "y")), "n1"))
+        if number % 10 == 3:  # The reply was lost.
+            calls.append(calls[-1])
+        is_in_window = number <= WINDOW or number > total - WINDOW
+        if is_in_window and number % MEASUREMENT_INTERVAL == 0:
+            calls += [Call(node, Measure(), 1.0) for node in running]
+    return calls
+
+
+def _ordinary_request(number: int, keys: Sequence[str]) -> Request:
+    """Return one request of a steady mix. All values have the same length, so the data itself never grows."""
+    client = ("ada", "bob")[number % 2]
+    key = keys[number % 2]
+    if number % 5 == 0:
+        return Get(client, number, key)
+    if number % 5 == 3:
+        return CompareAndSet(client, number, key, f"{number - 2:05}", f"{number:05}")
+    return Put(client, number, key, f"{number:05}")
+
+
+def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
+    """Yield trials in which group a gives a shard away during a fault, and is later searched for its values."""
+    names = grouped_nodes("ab")
+    source, target = groups_among(names).values()
+    during_move = round(MOVE_AT + random.uniform(0.004, 0.012), 6)
+    blackout = [
+        event
+        for number, node in enumerate(source)
+        for event in begin_and_end(during_move, FAULTS_END_AT, "crash", node, number=number)
+    ]
+    absent = random.choice(source)
+    # A report shows no run for this check, so it describes the fault in these words.
+    faults = {
+        # The administrator hears that the shard has arrived, and so stops retrying.
+        "while the messages from b to a were lost": begin_and_end(
+            MOVE_AT, FAULTS_END_AT, "one-way partition", target, source
+        ),
+        f"while {absent} was down": begin_and_end(MOVE_AT - UNIT, FAULTS_END_AT, "crash", absent),
+        "while the network lost some messages": begin_and_end(
+            MOVE_AT, FAULTS_END_AT, "one link", ANY_NODE, ANY_NODE, ("loss", 0.3)
+        ),
+        "in a move during which all of a crashed": blackout,
+    }
+    for description, events in faults.items():
+        yield Trial(
+            n=None,
+            seed=random.randrange(2**31),
+            workload={"c1": _deletion_calls(source)},
+            latency=GROWTH_LATENCY,
+            faults=FaultSchedule(tuple(sorted(events, key=lambda event: event.at)), FAULTS_END_AT),
+            settings={**SETTINGS, "names": names, "fault": description},
+        )
+
+
+def _deletion_calls(source: Sequence[str]) -> list[Call]:
+    keys = keys_of(MOVED_SHARD)
+    writes = [Put("ada", number, key, f"{SECRET} {number}") for number, key in enumerate(keys, start=1)]
+    calls: list[Call] = [retried(write, source[0]) for write in writes]
+    move = Move(administrator_of(MOVED_SHARD), 1, MOVED_SHARD, "b")
+    calls.append(retried(move, source[0], at=MOVE_AT, timeout=UNIT / 4))
+    # The values may remain in a log until further requests cause its compaction.
+    kept_key = keys_of(KEPT_SHARD)[0]
+    later_writes = [Put("ada", len(keys) + number, kept_key, "kept") for number in range(1, WINDOW + 2)]
+    after_faults, after_wait, *others = (retried(write, source[0]) for write in later_writes)
+    calls.append(replace(after_faults, at=FAULTS_END_AT))
+    calls.append(replace(after_wait, after=DELETION_TIME))
+    calls += others
+    calls += [Call(node, SearchState(SECRET), 1.0, after=UNIT) for node in source]
+    return calls + [retried(Get("bob", number, key), source[0]) for number, key in enumerate(keys, start=1)]

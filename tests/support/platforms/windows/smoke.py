@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ds101 import Call, Cluster, Message, Node, Proxy, Simulation, Timeout, Unreachable, Verdict, explore, on
 from ds101.console import shell_command
-from ds101.labs.lab01.partial_socket import PartialSocket
+from ds101.labs.lab01.given import PartialSocket
 from ds101.labs.loading import statement_timeout
 from ds101.labs.loading.submission import loading
 

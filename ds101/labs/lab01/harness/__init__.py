@@ -1,1 +1,0 @@
-"""The peers, reference parts and timing helpers that surround a solution of lab01."""

@@ -1,0 +1,180 @@
+"""The checks that the properties of lab02 apply to a run, and the situations that its trials aim at."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import wraps
+
+from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.explorer import View
+from ds101.labs.lab02.analysis import requirements
+from ds101.labs.lab02.analysis.client_model import ClientModel
+from ds101.labs.lab02.analysis.requirements import Findings, Rule
+from ds101.labs.lab02.analysis.server_model import ServerModel
+from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
+from ds101.labs.stages import Aim
+from ds101.labs.stages.student_nodes import Measured
+from ds101.trace import Trace
+from ds101.trials import Run
+
+# The verdicts on a run: from the two reference models, and from the measurements of the server's state.
+
+MAX_GROWTH = 1.1
+# A solution that does almost nothing violates almost nothing, so a property holds only in a run that exercised it.
+NOT_EXERCISED = {
+    Rule.AT_MOST_ONCE: "No Read ever showed a card with two charges.",
+    Rule.FINAL_CANCELLATION: "The server never answered Cancelled.",
+    Rule.JUSTIFIED_SUCCESS: "No passenger ever received Done.",
+    Rule.JUSTIFIED_FAILURE: "No passenger ever received Failed, although some requests were lost.",
+}
+
+BOUNDED_STATE = Requirement(
+    "The server's state does not grow with the number of operations.",
+    "Which of the saved answers will no client ever ask for again?",
+)
+
+
+def _analyze(trace: Trace, is_volatile: bool, is_exact: bool) -> Findings:
+    findings = Findings(trace, is_volatile, is_exact)
+    server = ServerModel(findings)
+    clients = ClientModel(findings, server)
+    for event in trace:
+        server.observe(event)
+        clients.observe(event)
+    server.finish()
+    clients.finish()
+    return findings
+
+
+def _findings_of(run: Run, is_volatile: bool) -> Findings:
+    return _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
+
+
+def verdict(run: Run, *rules: Rule, requires: Rule = Rule.AT_MOST_ONCE, volatile: bool = False) -> CheckResult:
+    """Return the first violation of these rules. Without one, the run must have exercised the rule `requires`."""
+    findings = run.analysis(_findings_of, volatile)
+    missing = [rule for rule in (requires, Rule.AT_MOST_ONCE) if rule not in findings.exercised]
+    default = inconclusive(NOT_EXERCISED[missing[0]]) if missing else holds()
+    return findings.violations.earliest(rules, default=default)
+
+
+def state_growth(run: Run) -> CheckResult:
+    """Compare the sizes of the server's state after 50 and after 1,000 operations."""
+    replies = [operation.reply for operation in run.history]
+    sizes = [reply.size for reply in replies if isinstance(reply, Measured)]
+    if len(sizes) < 2:
+        return inconclusive("The server could not be measured twice.")
+    if sizes[1] > MAX_GROWTH * sizes[0]:
+        return broken(
+            f"With the same two clients and five cards, the server's state grew from {sizes[0]:,} bytes after 50 "
+            f"operations to {sizes[1]:,} bytes after 1,000.",
+            rule=BOUNDED_STATE,
+        )
+    if sum(isinstance(reply, Reply | Cancelled) for reply in replies) <= 900:
+        return inconclusive("The server left many of the 1,000 operations unanswered.")
+    is_counting = any(isinstance(reply, Reply) and reply.charges > 50 for reply in replies)
+    return holds() if is_counting else inconclusive("The server did not count the charges.")
+
+
+def without_timer_changes(trace: Trace) -> Trace:
+    """Leave out the setting and canceling of timers, which would double the length of a counterexample."""
+    return trace.with_events([event for event in trace if event.kind not in ("set", "cancel")])
+
+
+def measurements(trace: Trace) -> Trace:
+    """Keep only the measurements, because formatting the steps of 1,000 operations would take minutes."""
+    return trace.with_events([event for event in trace if event.type in ("Measure", "Measured")])
+
+
+# The invariants for the model checker, whose states have no trace. In its workloads, each card has one operation.
+
+
+def _invariant(violations: Callable[[View], Iterator[tuple[Requirement, str]]]) -> Callable[[View], CheckResult]:
+    @wraps(violations)
+    def check(view: View) -> CheckResult:
+        rule, problem = next(violations(view), (None, ""))
+        return (
+            broken(problem, rule=rule) if rule else inconclusive("Two operations are too few to confirm the property.")
+        )
+
+    return check
+
+
+def _totals(view: View) -> list[tuple[str, int]]:
+    return [(sent.body.card, sent.body.charges) for kind in (Reply, Charges) for sent in view.sent(kind)]
+
+
+def _is_charged(view: View, card: str) -> bool:
+    return any(name == card and total > 0 for name, total in _totals(view))
+
+
+@_invariant
+def charged_once(view: View) -> Iterator[tuple[Requirement, str]]:
+    """No card has more than one charge."""
+    for card, total in _totals(view):
+        if total > 1:
+            yield requirements.EXECUTED_ONCE, f"Card {card} was charged {total} times for one operation."
+
+
+@_invariant
+def cancellation_is_final(view: View) -> Iterator[tuple[Requirement, str]]:
+    """The card of a canceled operation has no charge."""
+    cancelled = {sent.body.number for sent in view.sent(Cancelled)}
+    for request in (sent.body for sent in view.sent(Request)):
+        if request.number in cancelled and _is_charged(view, request.card):
+            yield (
+                requirements.CANCELLED_HAS_NO_EFFECT,
+                f"The server answered Cancelled for operation {request.number}, but it charged card {request.card}.",
+            )
+
+
+@_invariant
+def failure_is_final(view: View) -> Iterator[tuple[Requirement, str]]:
+    """The card of a failed call has no charge."""
+    for call in view.history:
+        if isinstance(call.reply, Failed) and _is_charged(view, call.request.card):
+            yield (
+                requirements.FAILED_HAS_NO_EFFECT,
+                f"{call.client} received Failed, but card {call.request.card} was charged.",
+            )
+
+
+@_invariant
+def charge_is_durable(view: View) -> Iterator[tuple[Requirement, str]]:
+    """A read shows every charge that was confirmed before it."""
+    confirmed = set()
+    for call in view.history:
+        if isinstance(call.request, Request | Charge) and isinstance(call.reply, Reply | Done):
+            confirmed.add(call.request.card)
+        elif isinstance(call.reply, Charges) and call.request.card in confirmed and call.reply.charges < 1:
+            yield (
+                requirements.CHARGES_KEPT,
+                f"The charge to card {call.request.card} was confirmed, but a later Read returned {call.reply!r}.",
+            )
+
+
+@_invariant
+def done_matches_reply(view: View) -> Iterator[tuple[Requirement, str]]:
+    """Done repeats a reply for the passenger's own card."""
+    replies = {(sent.body.card, sent.body.charges) for sent in view.sent(Reply)}
+    for call in view.history:
+        done = call.reply
+        if isinstance(done, Done) and (done.card != call.request.card or (done.card, done.charges) not in replies):
+            yield (
+                requirements.DONE_REPEATS_REPLY,
+                f"{call.client} received {done!r} for card {call.request.card}, which matches no Reply for that card.",
+            )
+
+
+# The situation that the long run of a ticket reader is meant to reach.
+
+MANY_CHARGES = 256  # A sequence number that has only one byte wraps around after this many.
+
+
+def _served_many_and_canceled(run: Run) -> bool:
+    replies = [call.reply for call in run.history]
+    charges = sum(isinstance(reply, Done) for reply in replies)
+    return charges > MANY_CHARGES and any(isinstance(reply, Failed) for reply in replies)
+
+
+LONG_SERVICE = Aim(f"more than {MANY_CHARGES} charges succeeded, and one was canceled", _served_many_and_canceled)

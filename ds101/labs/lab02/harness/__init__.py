@@ -1,1 +1,0 @@
-"""The nodes that surround a student's nodes in lab02."""

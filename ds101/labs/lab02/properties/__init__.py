@@ -1,1 +1,0 @@
-"""The graded properties of lab02, with one module for each task."""

@@ -1,0 +1,276 @@
+"""The operations, value domains and permitted faults for a server alone, and for a server with ticket readers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from random import Random
+
+from ds101.history import Call
+from ds101.labs.lab02.given import RETRY, SERVER, Cancel, Cancelled, Charge, Read, Refused, Reply, Request
+from ds101.labs.lab02.harness import NEVER_USED, UNADDRESSED, Inspect
+from ds101.labs.stages.student_nodes import Measure
+from ds101.model.messages import Message
+from ds101.trials import System, Trial, Turn
+from ds101.trials import fault_types as faults
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.planning import NAMES
+from ds101.trials.reductions import requests_of, with_requests
+from ds101.trials.scales import log_int, log_uniform, similar_strings
+from ds101.trials.system import Operation, node_names
+from ds101.world.faults import ANY
+
+AUDITOR = "inspector"  # The client that reads every card at the end.
+MIN_DEADLINE = 0.6  # seconds
+MAX_DEADLINE = 8.0  # seconds
+TIMEOUT = 0.3  # How long a client waits for the server, and how long a passenger waits after the deadline.
+MAX_SILENCE = 200.0  # The longest time, in seconds, that a client is silent before an old message arrives.
+FIRST_NUMBERS = (1, 1, 1, 2, 8, 9, 98, 254, 2**31 - 2, 2**53)
+# A server that keeps everything in one dictionary confuses these cards with its clients or with its own keys.
+CONFUSING_CARDS = (*NAMES, "c1", "n2", "charges", "answers", "incarnation")
+
+SIMILAR_CARDS_CHANCE = 0.8  # The cards resemble each other. Otherwise, they come from `CONFUSING_CARDS`.
+SHARED_START_CHANCE = 0.8  # A client begins with the trial's usual first number, so that the clients' numbers collide.
+
+
+def _restarts(random: Random, _: Sequence[str], window: faults.Window) -> Iterator[FaultEvent]:
+    """Restart the server often enough for its incarnation number to gain a digit."""
+    step = log_uniform(random, 0.1, 2) * window.unit
+    for number in range(random.randint(5, 18)):
+        begin = window.begin + number * step
+        end = begin + step / 4
+        yield from begin_and_end(round(begin, 6), round(end, 6), "crash", SERVER, number=number)
+
+
+def _restart_during_partition(random: Random, nodes: Sequence[str], window: faults.Window) -> Iterator[FaultEvent]:
+    """Restart the server while its answers are lost, so that the retries reach the next incarnation."""
+    crash, restart = sorted(round(random.uniform(window.begin, window.end), 6) for _ in range(2))
+    yield from begin_and_end(window.begin, window.end, "one-way partition", nodes[:1], nodes[1:])
+    yield from begin_and_end(crash, restart, "crash", SERVER, number=2)
+
+
+CRASH = faults.CRASH.among(SERVER)
+PAUSE = faults.PAUSE.among(SERVER)
+SERVER_FAULTS = (CRASH, CRASH, PAUSE, faults.CRASH_LOOP.among(SERVER), faults.FaultType(_restarts))
+
+
+def reader_names(count: int) -> list[str]:
+    """Return the names of the nodes that are clients of the server."""
+    return node_names(1 + count)[1:]
+
+
+def _cards(random: Random) -> list[str]:
+    if random.random() < SIMILAR_CARDS_CHANCE:
+        return similar_strings(random, 12)
+    return random.sample(CONFUSING_CARDS, 4)
+
+
+def _reads(cards: Sequence[str]) -> list[Call]:
+    return [Call(SERVER, Read(card), TIMEOUT) for card in (*cards, "unused")]
+
+
+def _one_client_each(readers: Sequence[str], cards: Sequence[str]) -> Callable[[Operation], Operation]:
+    """Return a decorator that gives each client its own reader, which therefore has one operation at a time."""
+    assigned: dict[str, str] = {}
+
+    def decorate(operation: Operation) -> Operation:
+        def at_own_reader(turn: Turn) -> Message | Call | Sequence[Message | Call]:
+            if turn.client not in assigned:
+                if len(assigned) == len(readers):
+                    return _reads(cards)
+                assigned[turn.client] = readers[len(assigned)]
+            return operation(replace(turn, node=assigned[turn.client]))
+
+        return at_own_reader
+
+    return decorate
+
+
+def _client_messages(
+    random: Random, cards: Sequence[str], incarnations: Sequence[int], max_silence: float
+) -> list[Operation]:
+    """Return operations that produce every sequence of messages that a server can receive from a correct client."""
+    first_number = random.choice(FIRST_NUMBERS)
+    aliases: dict[str, str] = random.choice(({}, {}, {"ada": "c1", "bob": "c11"}))
+    card_of: dict[tuple[str, int], str] = {}
+
+    def numbers(turn: Turn) -> list[int]:
+        used = [call.request.number for call in turn.earlier if not isinstance(call.request, Read)]
+        if used:
+            return used
+        if random.random() < SHARED_START_CHANCE:
+            # Without a separator, operation 11 of c1 and operation 1 of c11 have the same key.
+            return [int(f"1{first_number}") if aliases.get(turn.client) == "c1" else first_number]
+        return [random.choice(FIRST_NUMBERS)]
+
+    def new(turn: Turn) -> int:
+        number = max(numbers(turn))
+        if turn.earlier:
+            number += random.choice((1, 1, 1, 1, 2, 11))
+        return number
+
+    def old(turn: Turn) -> int:
+        number = random.choice(numbers(turn))
+        number -= random.choice((0, 0, 0, 1))  # The client may have skipped this number.
+        return max(1, number)
+
+    def send(turn: Turn, number: int, kind: type | None = None, after: float = 0.0) -> Call:
+        card = card_of.setdefault((turn.client, number), random.choice(cards))
+        incarnation = random.choice(incarnations)
+        if kind is None:
+            kind = random.choice((Request, Request, Cancel))
+        client = aliases.get(turn.client, turn.client)
+        if kind is Cancel:
+            return Call(turn.node, Cancel(client, number, incarnation), after=after)
+        return Call(turn.node, Request(client, number, card, incarnation), after=after)
+
+    def retried(turn: Turn, kind: type) -> list[Call]:
+        number = new(turn)
+        pause = random.choice((0, 6 * RETRY, 6 * RETRY))  # Most outages are over by then.
+        return [
+            send(turn, number, kind),
+            send(turn, number, after=pause),
+            Call(SERVER, Read(card_of[turn.client, number])),
+        ]
+
+    def after_silence(turn: Turn) -> Call:
+        number = old(turn)
+        is_first_silence = all(call.after < 1 for call in turn.earlier)
+        silence = log_uniform(random, max_silence / 200, max_silence) if is_first_silence else 0
+        return send(turn, number, after=silence)
+
+    return [
+        lambda turn: retried(turn, Request),
+        lambda turn: retried(turn, Cancel),
+        lambda turn: send(turn, new(turn), Request),
+        lambda turn: send(turn, new(turn)),
+        lambda turn: send(turn, max(numbers(turn))),
+        lambda turn: send(turn, old(turn)),
+        after_silence,
+    ]
+
+
+def server_alone(random: Random, max_silence: float = MAX_SILENCE) -> System:
+    """A server that clients call directly, each time from a new address."""
+    cards = _cards(random)
+    links = (faults.LOSS, faults.DUPLICATION, faults.REORDERING, faults.DELAY)
+    return System(
+        nodes=[SERVER],
+        unit=RETRY,
+        operations=_client_messages(random, cards, [0], max_silence),
+        timeout=RETRY,
+        max_clients=random.choice((3, 3, 80)),
+        max_operations=150,
+        faults=(*SERVER_FAULTS, *(link.between((SERVER, ANY)) for link in links)),
+        crashable=[SERVER],
+        settle=TIMEOUT,
+        audit={AUDITOR: _reads(cards)},
+    )
+
+
+def _network(readers: Sequence[str], cards: Sequence[str], operations: Sequence[Operation]) -> System:
+    at_own_reader = _one_client_each(readers, cards)
+    return System(
+        nodes=[SERVER, *readers],
+        unit=RETRY,
+        settings={"READERS": len(readers)},
+        operations=[at_own_reader(operation) for operation in operations],
+        timeout=RETRY,
+        max_clients=len(readers),
+        max_operations=50,
+        faults=(
+            *SERVER_FAULTS,
+            *faults.PARTITIONS,
+            *faults.UNRELIABLE_LINKS,
+            faults.STALE_MESSAGES,
+            faults.FaultType(_restart_during_partition),
+            faults.message_loss(Request, Request, Cancel).among(readers[0]),
+            faults.message_loss(Reply, Reply, Cancelled, Refused).among(SERVER),
+        ),
+        crashable=[SERVER],
+        settle=TIMEOUT,
+        audit={AUDITOR: _reads(cards)},
+    )
+
+
+def volatile_server_alone(random: Random) -> System:
+    """A server behind relays, which address some messages to no incarnation or to one that does not exist."""
+    cards = _cards(random)
+    incarnations = [0] * 8 + [UNADDRESSED, NEVER_USED]
+    readers = reader_names(random.randint(1, 3))
+    return _network(readers, cards, _client_messages(random, cards, incarnations, MAX_SILENCE))
+
+
+def _charge(reader: str, card: str, within: float = MIN_DEADLINE, after: float = 0.0) -> Call:
+    return Call(reader, Charge(card, within), within + TIMEOUT, after)
+
+
+def passengers(random: Random, count: int = 0, max_deadline: float = MAX_DEADLINE) -> System:
+    """A server and `count` ticket readers. In the audit, two readers must show that they have recovered."""
+    readers = reader_names(count or log_int(random, 1, 10))
+    cards = _cards(random)
+
+    def short(turn: Turn) -> Call:
+        return _charge(turn.node, random.choice(cards))
+
+    def varied(turn: Turn) -> Call:
+        within = log_uniform(random, MIN_DEADLINE, max_deadline)
+        digits = random.choice((1, 3))
+        return _charge(turn.node, random.choice(cards), round(within, digits))
+
+    system = _network(readers, cards, [varied, short, lambda turn: [short(turn), varied(turn)]])
+    final_charges = [_charge(reader, cards[0]) for reader in readers[:2] * 2]
+    return replace(system, audit={AUDITOR: [*final_charges, *_reads(cards)]})
+
+
+def long_service(random: Random) -> System:
+    """One reader that serves hundreds of passengers, and another that has to cancel because its requests are lost."""
+    return replace(
+        passengers(random, 2, max_deadline=1.0),
+        max_clients=1,
+        max_operations=270,
+        faults=(faults.STALE_MESSAGES_WITHOUT_LOSS, faults.DUPLICATION),
+        max_outage=100,
+        warm_up=2.0,
+        fixed_workload={"zoe": [_charge("n3", "zoe"), _charge("n3", "zoe", 1.0, after=0.5)]},
+        fixed_faults=list(begin_and_end(0.4, 1.9, "drop", "Request", "n3", SERVER, 1000)),
+    )
+
+
+def for_processes(system: System) -> System:
+    """Scale a system down to about two seconds of real time."""
+    loss = faults.LOSS.between((SERVER, ANY)) if len(system.names) == 1 else faults.LOSS
+    return replace(system, unit=RETRY / 2, faults=(CRASH, PAUSE, loss), max_clients=2, max_operations=6, max_outage=6)
+
+
+def thousand_operations(random: Random, _: int) -> Iterator[Trial]:
+    """Yield a fault-free trial with two clients and five cards, which measures the server after 50 and 1,000."""
+    calls: list[Call] = []
+    for index in range(1, 1001):
+        client = reader_names(2)[index % 2]
+        number = (index + 1) // 2
+        card = f"card {index % 5}"
+        first = Cancel(client, number) if index % 4 == 0 else Request(client, number, card)
+        messages = [first]
+        if index % 7 == 0:  # The state must not grow with duplicates, late cancellations, refusals or reads either.
+            messages += [first, Cancel(client, number - 1), Request(client, number, card, UNADDRESSED)]
+            calls.append(Call(SERVER, Read(card), TIMEOUT))
+        calls += [Call(client, message, TIMEOUT) for message in messages]
+        if index in (2, 50, 1000):
+            calls.append(Call(SERVER, Inspect(), TIMEOUT))
+        if index in (50, 1000):
+            calls.append(Call(SERVER, Measure(), TIMEOUT))
+    yield Trial(None, random.randrange(2**31), workload={"c1": calls}, settings={"READERS": 2})
+
+
+def smaller_numbers(trial: Trial) -> Iterator[Trial]:
+    """Yield the trial with its operations numbered 1, 2, 3 and so on, in the same order."""
+    numbers = sorted({request.number for request in requests_of(trial) if isinstance(request, Request | Cancel)})
+
+    def renumbered(request: Message) -> Message:
+        if isinstance(request, Request | Cancel):
+            return replace(request, number=1 + numbers.index(request.number))
+        return request
+
+    yield with_requests(trial, renumbered)

@@ -1,1 +1,0 @@
-"""The systems from which the trials of lab02 are generated, and the situations that they aim at."""

@@ -1,0 +1,434 @@
+"""The graded properties of lab04, in the order of its tasks."""
+
+from __future__ import annotations
+
+from collections import Counter
+from itertools import groupby
+from math import sqrt
+
+from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.event import Event
+from ds101.labs.lab04 import analysis
+from ds101.labs.lab04.analysis import Choice, Monitor, Rule, broken_at, last_steps, without_health_checks
+from ds101.labs.lab04.given import Response
+from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
+from ds101.labs.lab04.stages import (
+    BALANCER_STAGES,
+    FLOODS,
+    GROWTH,
+    LEAST_LOADED_STAGES,
+    LOST_PINGS,
+    RETRYING_STAGES,
+    SHORT_OUTAGES,
+    SLOW_BACKEND,
+    STICKY_STAGES,
+    STORM,
+    TIMEOUTS,
+    TOTAL_OUTAGES,
+)
+from ds101.labs.ruled_out import RuledOut, Sighting
+from ds101.labs.specification import property_of
+from ds101.labs.stages.handler_runs import handler_runs
+from ds101.trials import Run
+from ds101.trials.fault_timeline import Span
+
+# Task 1: every request gets one reply, and the healthy backends take turns.
+
+HEALTH_STAGES = (LOST_PINGS, FLOODS["Balancer"], *BALANCER_STAGES)
+NO_RESPONSE = "No client received a Response."
+
+TAKE_TURNS = Requirement(
+    "While the same backends are healthy, they take turns.",
+    "Whose turn is it after a dead backend has been skipped, or when your counter wraps around? Does your code treat "
+    "all of these backends as healthy, including one that has recovered?",
+)
+
+
+def verdict(monitor: Monitor, *rules: Rule) -> CheckResult:
+    """Return a violation of these rules (by default, of any rule), or success if the balancer served a request."""
+    default = holds() if monitor.responses else inconclusive(NO_RESPONSE)
+    return monitor.violations.earliest(rules or tuple(Rule), default=default)
+
+
+@property_of(
+    "lab04",
+    points=3,
+    title="exactly one reply",
+    hint="What do your handlers do with a Result that arrives twice or too late, and with an Expire after a Result?",
+    needs=("Balancer",),
+    stages=HEALTH_STAGES,
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def one_reply(run: Run) -> CheckResult:
+    """A request is forwarded at most once and gets exactly one reply: a Response as soon as its Result arrives, or
+    Failed if it cannot be forwarded or times out after TIMEOUT seconds.
+    """
+    return verdict(run.analysis(Monitor), Rule.REPLY)
+
+
+@property_of(
+    "lab04",
+    points=3,
+    title="health checking",
+    hint="How long ago did this backend last answer? What if it has never answered, or if no backend is healthy?",
+    needs=("Balancer",),
+    stages=HEALTH_STAGES,
+    liveness=True,
+    trace_filter=last_steps,
+)
+def health_checks(run: Run) -> CheckResult:
+    """Every backend is pinged once per period, and none gets a request after more than five periods of silence."""
+    return verdict(run.analysis(Monitor), Rule.HEALTH)
+
+
+@property_of(
+    "lab04",
+    points=2,
+    title="round-robin",
+    hint="Whose turn is it after a dead backend has been skipped? How does a backend that recovers get its turn back?",
+    needs=("Balancer",),
+    stages=HEALTH_STAGES,
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def round_robin(run: Run) -> CheckResult:
+    """The healthy backends take turns, including those that have recovered, and no request is rejected while one of
+    them is healthy.
+    """
+    monitor = run.analysis(Monitor)
+    for (_, healthy), group in groupby(monitor.choices, lambda choice: (choice.epoch, list(choice.healthy))):
+        choices = list(group)
+        for index, choice in enumerate(choices):
+            window = [other.backend for other in choices[max(0, index + 1 - len(healthy)) : index + 1]]
+            if window.count(choice.backend) > 1 and set(window) <= set(healthy):
+                return broken_at(
+                    choice.at,
+                    f"the healthy backends were {', '.join(healthy)}, but the last "
+                    f"{len(window)} requests went to {', '.join(window)}.",
+                    TAKE_TURNS,
+                )
+    return verdict(monitor, Rule.AVAILABILITY)
+
+
+# Task 2: requests go to the backend with the fewest outstanding attempts, which keeps tail latency low.
+
+MAX_LATENCY, PERCENTILE = 0.1, 90
+
+LOWEST_LOAD = Requirement(
+    "No healthy backend has fewer outstanding attempts than the one that the balancer chooses.",
+    "Does a backend's load rise once for every attempt, and fall once when that attempt ends in either of two ways? "
+    "Does your choice compare the loads of all healthy backends?",
+)
+FAST_RESPONSES = Requirement(
+    "If one of four backends is slow, 90% of the requests still get a Response within 100 ms.",
+    "How many requests does the slow backend get while it is still working on its first one?",
+)
+
+
+def busier_choice(monitor: Monitor) -> CheckResult | None:
+    """Return a failure if an attempt went to a backend with more outstanding attempts than a healthy one had."""
+    for choice in monitor.choices[: monitor.reliable_choices]:
+        for other, load in choice.healthy.items():
+            if load < choice.load:
+                return broken_at(
+                    choice.at,
+                    f"n1 forwarded request {choice.id} to {choice.backend}, whose load was "
+                    f"{choice.load}, although {other} was healthy and had a load of {load}. "
+                    "The choice must compare all healthy backends.",
+                    LOWEST_LOAD,
+                )
+    return None
+
+
+@property_of(
+    "lab04",
+    points=4,
+    title="least outstanding requests",
+    hint="In which two ways can an attempt end? Does a backend's load fall exactly once for each attempt?",
+    needs=("LeastLoaded",),
+    stages=(SHORT_OUTAGES, FLOODS["LeastLoaded"], *LEAST_LOADED_STAGES),
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def least_outstanding(run: Run) -> CheckResult:
+    """No healthy backend has fewer outstanding attempts than the chosen one, and the rules for replies and health
+    checks still hold.
+    """
+    monitor = run.analysis(Monitor)
+    return verdict(monitor) if (failure := busier_choice(monitor)) is None else failure
+
+
+@property_of(
+    "lab04",
+    points=2,
+    title="tail latency",
+    hint="How many requests does the slow backend get while it is still working on its first one?",
+    needs=("LeastLoaded",),
+    stages=(SLOW_BACKEND,),
+    show_run=False,
+)
+def tail_latency(run: Run) -> CheckResult:
+    """If one of four backends takes 500 ms instead of 20 ms, 90% of the requests still get a Response within 100 ms."""
+    served = [call for call in run.history if isinstance(call.reply, Response)]
+    fast = sum(call.ended is not None and call.ended - call.began <= MAX_LATENCY for call in served)
+    if 100 * fast < PERCENTILE * len(run.history):
+        return broken(f"Only {fast} of {len(run.history)} requests got a Response within 100 ms.", rule=FAST_RESPONSES)
+    return verdict(run.analysis(Monitor), Rule.REPLY)  # A Response counts only if a backend produced it.
+
+
+# Task 3: retries are delayed and limited, so that an overload does not sustain itself.
+
+# Pairs of a number of backoffs and a share of their limit. Uniform draws differ by less with a probability below 1e-10.
+MIN_SPREADS = ((6, 0.001), (20, 0.125))
+MANY_BACKOFFS, LOW, HIGH = 70, 0.66, 0.84  # This many draws miss an outer third of the range even more rarely.
+MAX_DEVIATION = sqrt(12)  # Divided by the square root of the number of draws, this is exceeded as rarely (DKW bound).
+RETRY_STAGES = (STORM, TIMEOUTS, TOTAL_OUTAGES, *RETRYING_STAGES)
+NO_RETRY = "No request was retried."
+
+UNIFORM_JITTER = Requirement(
+    "The waits before retries are spread uniformly between half of their limit and the whole limit.",
+    "Do you draw each wait at random, and between which two values? Do you apply MAX_BACKOFF, or any other bound, "
+    "before or after the draw?",
+)
+INDEPENDENT_JITTER = Requirement(
+    "Each wait before a retry has its own random draw.",
+    "When do you draw the random number: once for each request, or once for each wait?",
+)
+
+
+@property_of(
+    "lab04",
+    points=4,
+    title="retry budget",
+    hint="When are tokens earned and spent? Which attempt does this Result or timer belong to, and is it outstanding?",
+    needs=("Retrying",),
+    stages=RETRY_STAGES,
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def retry_budget(run: Run) -> CheckResult:
+    """A request that times out is retried if and only if it has an attempt left and the token bucket can pay for it.
+    The rules for replies, health checks and the choice of a backend hold for every attempt.
+    """
+    monitor = run.analysis(Monitor, retries=True)
+    failure = busier_choice(monitor)
+    return verdict(monitor, *(set(Rule) - {Rule.BACKOFF})) if failure is None else failure
+
+
+@property_of(
+    "lab04",
+    points=4,
+    title="exponential backoff with jitter",
+    hint="What is the longest wait after attempts 1, 2 and 3? Do you apply MAX_BACKOFF before or after the jitter?",
+    needs=("Retrying",),
+    stages=RETRY_STAGES,
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def backoff(run: Run) -> CheckResult:
+    """After attempt k times out, the wait is drawn at random between half of a limit and that limit, which is
+    min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1)).
+    """
+    monitor = run.analysis(Monitor, retries=True)
+    if Rule.BACKOFF in monitor.violations or not monitor.backoffs:
+        return monitor.violations.get(Rule.BACKOFF, inconclusive(NO_RETRY))
+    groups = {f"waits after attempt {attempt}": shares for attempt, shares in monitor.backoffs.items()}
+    groups["waits"] = [share for shares in groups.values() for share in shares]
+    for name, shares in groups.items():
+        is_narrow = any(len(shares) >= count and max(shares) - min(shares) < spread for count, spread in MIN_SPREADS)
+        if is_narrow or (len(shares) >= MANY_BACKOFFS and (min(shares) > LOW or max(shares) < HIGH)):
+            return broken(
+                f"All {len(shares)} {name} were between {min(shares):.0%} and "
+                f"{max(shares):.0%} of their limit, but they must be spread from 50% to 100%.",
+                rule=UNIFORM_JITTER,
+            )
+    failure = None if "margin" in run.settings else _not_uniform(groups["waits"], monitor.repeats)
+    return verdict(monitor, Rule.BACKOFF) if failure is None else failure
+
+
+def _not_uniform(shares: list[float], repeats: list[bool]) -> CheckResult | None:
+    """Return a failure if many waits are clearly not independent and uniform. Real timers are too late for this."""
+    if len(repeats) >= MANY_BACKOFFS and sum(repeats) > len(repeats) / 2:
+        return broken(
+            f"{sum(repeats)} of {len(repeats)} waits were the same share of their limit as the request's previous "
+            "wait, but each wait needs its own random draw.",
+            rule=INDEPENDENT_JITTER,
+        )
+    for bound in (0.55, 0.625, 0.75, 0.875, 0.95):
+        below, expected = sum(share < bound for share in shares) / len(shares), 2 * bound - 1
+        if abs(below - expected) > MAX_DEVIATION / sqrt(len(shares)):
+            return broken(
+                f"Of {len(shares)} waits, {below:.0%} were below {bound:.1%} of their limit. With uniform draws, about "
+                f"{expected:.0%} would be.",
+                rule=UNIFORM_JITTER,
+            )
+    return None
+
+
+@property_of(
+    "lab04",
+    points=2,
+    title="recovery from a retry storm",
+    hint="While every attempt times out, how many attempts per second do the backends get? How many can they serve?",
+    needs=("Retrying",),
+    stages=(STORM,),
+    show_run=False,
+)
+def storm_recovery(run: Run) -> CheckResult:
+    """If backends that are 60% busy stall for 3 s, every request from 12 s after the stall's end succeeds."""
+    late = [call for call in run.history if call.began >= RECOVERED_AT]
+    if failed := [call for call in late if not isinstance(call.reply, Response)]:
+        return broken(
+            f"The stall ended at {STALL[1]:g} s, but {len(failed)} of the {len(late)} requests that arrived after "
+            f"{RECOVERED_AT:g} s got no Response."
+        )
+    return holds() if run.analysis(Monitor, retries=True).backoffs else inconclusive(NO_RETRY)
+
+
+# Task 4: a key moves only when it has to, and every backend gets about its fair share of the keys.
+
+MIN_SHARE, MAX_SHARE = 1 / 3, 2  # Multiples of the fair share.
+
+STABLE_CHOICE = Requirement(
+    "A key that goes to one backend while another is healthy never goes to the second while the first is healthy.",
+    "Does your choice depend on anything but the key and the names of the healthy backends, such as their number, a "
+    "cache or a random value?",
+)
+FAIR_SHARE = Requirement(
+    "Each healthy backend gets between a third of its fair share of the keys and twice that share.",
+    "Do you hash the whole key, and how evenly do a few random points divide a ring? Which backends take over the "
+    "keys of one that is down?",
+)
+FEW_KEYS_MOVE = Requirement(
+    "When a backend joins, keys move only to that backend.",
+    "Does the choice between two old backends depend on how many backends are healthy, or on their positions in a "
+    "list?",
+)
+
+
+@property_of(
+    "lab04",
+    points=3,
+    title="minimal disruption",
+    hint="Does your choice depend on anything but the key and the names of the healthy backends, such as their number?",
+    needs=("Sticky",),
+    stages=(*STICKY_STAGES[:-1], GROWTH, FLOODS["Sticky"], STICKY_STAGES[-1]),
+    liveness=True,
+    trace_filter=without_health_checks,
+)
+def minimal_disruption(run: Run) -> CheckResult:
+    """Two requests for the same key go to different backends only if one of those backends was not healthy at one of
+    those times. The rules for replies and health checks still hold.
+    """
+    monitor = run.analysis(Monitor)
+    preferred: dict[tuple[str, str, str], Choice] = {}  # By the key, the chosen backend and one that was passed over.
+    for choice in monitor.choices:
+        for other in choice.healthy:
+            if other != choice.backend and (earlier := preferred.get((choice.key, other, choice.backend))):
+                return broken_at(
+                    choice.at,
+                    f"the key {choice.key!r} went to {choice.backend} while {other} was healthy. But at "
+                    f"{earlier.at:.3f} s, it went to {other} while {choice.backend} was healthy.",
+                    STABLE_CHOICE,
+                )
+            preferred[choice.key, choice.backend, other] = choice
+    return verdict(monitor)
+
+
+@property_of(
+    "lab04",
+    points=3,
+    title="balanced key distribution",
+    hint="How evenly do a few random points divide a ring? Which backends take over the keys of one that is down?",
+    needs=("Sticky",),
+    stages=(GROWTH,),
+    show_run=False,
+)
+def balance(run: Run) -> CheckResult:
+    """Before and after a backend joins, each healthy backend gets between a third of its fair share of 300 keys and
+    twice that share, and only the new backend's keys move.
+    """
+    choices = run.analysis(Monitor).choices
+    before, after = ([choice for choice in choices if (choice.at > JOIN_AT) == joined] for joined in (False, True))
+    if len(before) != KEY_COUNT or len(after) != KEY_COUNT:
+        return inconclusive("Not every request was forwarded exactly once.")
+    for phase in (before, after):
+        counts, healthy = Counter(choice.backend for choice in phase), phase[0].healthy
+        for backend in healthy:
+            if not MIN_SHARE <= counts[backend] * len(healthy) / KEY_COUNT <= MAX_SHARE:
+                return broken(
+                    f"With {len(healthy)} healthy backends, {backend} got {counts[backend]} of {KEY_COUNT} keys.",
+                    rule=FAIR_SHARE,
+                )
+    owners = {choice.key: choice.backend for choice in before}
+    moved = [choice.backend for choice in after if choice.backend != owners.get(choice.key)]
+    if needless := sum(backend in before[0].healthy for backend in moved):
+        return broken(
+            f"When a backend joined, {len(moved)} of {KEY_COUNT} keys moved, {needless} of them to old backends.",
+            rule=FEW_KEYS_MOVE,
+        )
+    return holds() if before[0].healthy else inconclusive("No backend was healthy.")
+
+
+# The techniques that this lab rules out, and how to recognize each one in a run.
+
+# An extra attempt that one of these causes is a bug in the handling of results and timeouts.
+NOT_HEDGING = ("Result", "Expire", "Retry")
+# Full jitter produces backoffs on both sides of these shares of the limit. A wrong exponent or base does not.
+LOW_SHARE, HIGH_SHARE = 0.25, 0.75
+
+
+def _find_hedging(run: Run) -> Sighting | None:
+    """Find a request that went to a second backend before its first attempt could have timed out."""
+    latest: dict[int, Event] = {}
+    for handler in run.analysis(handler_runs):
+        trigger = handler.trigger
+        if trigger.type == "Result":
+            latest.pop(trigger.body["id"], None)
+        for send in handler.sent("Forward"):
+            request = send.body["id"]
+            first, latest[request] = latest.get(request, send), send
+            is_early = send.at - first.at < run.settings["TIMEOUT"]
+            if first.dst != send.dst and is_early and trigger.type not in NOT_HEDGING:
+                headline = f"n1 forwarded request {request} to {send.dst} while it was still waiting for {first.dst}."
+                return Sighting(headline, Span(first.at, send.at))
+    return None
+
+
+def _find_full_jitter(run: Run) -> Sighting | None:
+    """Find backoffs after the same attempt that are spread between zero and their limit."""
+    for attempt, shares in Monitor(run, retries=True).backoffs.items():
+        if 0 < min(shares) < LOW_SHARE and HIGH_SHARE < max(shares) <= 1:
+            headline = f"After attempt {attempt}, n1 waited {min(shares):.0%} to {max(shares):.0%} of the limit."
+            return Sighting(headline, Span(0.0, run.ended_at))
+    return None
+
+
+HEDGING = RuledOut(
+    "This lab rules out hedged requests: a request has only one outstanding attempt.",
+    "Forward a request again only in task 3, after its attempt has expired.",
+    # The checks follow one attempt per request, so they misjudge what the other one causes.
+    symptoms=(
+        analysis.NO_EXTRA_ATTEMPT,
+        analysis.FORWARD_MATCHES,
+        analysis.REPLY_MATCHES_ATTEMPT,
+        analysis.EXPIRES_ON_TIME,
+        analysis.FAILS_AT_ONCE,
+        analysis.RESPONDS_AT_ONCE,
+        analysis.WITHIN_BUDGET,
+        analysis.USES_BUDGET,
+        analysis.SHORTEST_BACKOFF,
+        analysis.LONGEST_BACKOFF,
+        TAKE_TURNS,
+        LOWEST_LOAD,
+    ),
+    find=_find_hedging,
+)
+FULL_JITTER = RuledOut(
+    "This lab rules out full jitter: a backoff is at least half of its limit.",
+    "Draw each backoff from the upper half of the range, which is known as equal jitter.",
+    symptoms=(analysis.SHORTEST_BACKOFF, analysis.USES_BUDGET),
+    find=_find_full_jitter,
+)
+RULED_OUT = (HEDGING, FULL_JITTER)

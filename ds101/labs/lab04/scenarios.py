@@ -1,0 +1,392 @@
+"""The systems from which the trials of lab04 are generated."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from itertools import count, groupby
+from random import Random
+from typing import Any
+
+from ds101.history import Call
+from ds101.labs.lab04.given import Request
+from ds101.labs.lab04.harness import BALANCER
+from ds101.trials import System, Trial
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.fault_types import CRASH, CRASHES, DUPLICATION, PARTITIONS, PAUSE, UNRELIABLE_LINKS, FaultType
+from ds101.trials.planning import with_faults
+from ds101.trials.scales import similar_strings
+from ds101.trials.system import node_names
+from ds101.trials.trial import Settings, TimedCall
+
+# The settings, requests and permitted faults of the generated trials.
+
+Trials = Callable[[Random, int], Iterator[Trial]]
+
+CLIENT_TIMEOUT = 60.0  # This is longer than any request may take, in seconds.
+LATE_START = FaultType(lambda random, nodes, window: begin_and_end(0.0, window.end, "crash", random.choice(nodes)))
+
+
+def _system(random: Random, settings: dict[str, Any], keys: list[str]) -> System:
+    period = settings["PERIOD"]
+    names = node_names(1 + len(settings["service"]))
+    ids = count(random.choice((0, 0, 8)))
+    scramble = random.choice((0, 0, 5))  # IDs are unique, but they need not increase.
+
+    def requests(number: int, gap: float) -> list[Call]:
+        calls = []
+        for index in range(number):
+            request = Request(next(ids) ^ scramble, random.choice(keys))
+            calls.append(Call(BALANCER, request, after=round(index * gap * period, 6)))
+        return calls
+
+    backend_faults = [fault.among(*names[1:]) for fault in (CRASH, *CRASHES, PAUSE, LATE_START)]
+    return System(
+        nodes=names,
+        unit=period,
+        settings=settings,
+        operations=[
+            lambda _: requests(random.randint(4, 10), gap=random.uniform(0.2, 1.5)),
+            lambda _: requests(random.randint(2, 12), gap=0.01),
+            lambda _: requests(1, gap=0),
+        ],
+        timeout=CLIENT_TIMEOUT,
+        max_operations=12,
+        faults=(*backend_faults, *PARTITIONS, *UNRELIABLE_LINKS, DUPLICATION),
+        max_faults=8,
+        max_outage=120,
+        settle=period,
+    )
+
+
+def _settings(random: Random, backends: int, timeouts: tuple[float, ...]) -> dict[str, Any]:
+    period = random.choice((0.05, 0.1, 0.4))
+    timeout = period * random.choice(timeouts)
+    speeds = random.choice(((0.02, 0.1, 0.3), (0.02, 0.1, 0.3, 0.7, 1.2), (0.3, 0.7, 1.2, 1.6)))
+    service = tuple(round(timeout * random.choice(speeds), 6) for _ in range(backends))
+    return {"PERIOD": period, "TIMEOUT": timeout, "service": service}
+
+
+def forwarding(random: Random) -> System:
+    """A balancer that makes one attempt per request, in front of backends of different speeds."""
+    backends = random.choice((1, 2, 2, 2, 3, 3, 3, 4, 4, 8))
+    settings = _settings(random, backends, timeouts=(0.5, 1, 2, 4, 8))
+    return _system(random, settings, similar_strings(random))
+
+
+def retrying(random: Random) -> System:
+    """A balancer whose retries are limited sometimes by the budget and sometimes by the number of attempts."""
+    backends = random.choice((1, 2, 2, 3))
+    settings = _settings(random, backends, timeouts=(0.5, 1, 2))
+    backoff = settings["TIMEOUT"] * random.choice((0.125, 0.25, 1))
+    cost = random.choice((1, 2, 3, 7, 10))
+    settings |= {
+        "MAX_ATTEMPTS": random.choice((1, 2, 3, 4, 5, 6)),
+        "BACKOFF": backoff,
+        "MAX_BACKOFF": backoff * random.choice((1, 3, 5, 16)),
+        "RETRY_COST": cost,
+        "MAX_TOKENS": cost * random.choice((1, 2, 3, 10, 30)) + random.choice((0, 0, 1)),
+    }
+    system = _system(random, settings, similar_strings(random))
+    return replace(system, max_operations=6, max_outage=40)
+
+
+def hashing(random: Random) -> System:
+    """A balancer that sees the same few keys while backends come and go, and that may restart."""
+    backends = random.choice((1, 2, 3, 3, 3, 4, 4, 5))
+    settings = _settings(random, backends, timeouts=(0.5, 2, 4))
+    system = _system(random, settings, similar_strings(random, max_count=8))
+    backend_faults = [fault for fault in system.faults if fault.targets]  # Listing these twice doubles their weight.
+    restarts = [CRASH.among(BALANCER)] * 4
+    return replace(system, faults=(*backend_faults, *system.faults, *restarts), max_outage=30)
+
+
+def wide_hashing(random: Random) -> System:
+    """A balancer with enough backends that a key's third or fourth choice matters."""
+    backends = random.choice((3, 3, 4, 4, 5, 8))
+    settings = _settings(random, backends, timeouts=(0.5, 2))
+    return _system(random, settings, ["home"])
+
+
+def for_processes(random: Random) -> System:
+    """A second of real time, with a crash, a pause, and a backend that is slower than the timeout."""
+    settings = {
+        "PERIOD": 0.05,
+        "TIMEOUT": 0.1,
+        "service": (0.005, 0.02, 0.15),
+        "margin": 0.5,
+        "MAX_ATTEMPTS": 2,
+        "BACKOFF": 0.04,
+        "MAX_BACKOFF": 0.04,
+        "RETRY_COST": 2,
+        "MAX_TOKENS": 6,
+    }
+    system = _system(random, settings, list("abcdef"))
+    faults = (CRASH.among("n2"), PAUSE.among("n3"))
+    return replace(system, unit=0.02, faults=faults, max_operations=4, max_outage=15, timeout=3.0)
+
+
+def open_loop(source: Trials) -> Trials:
+    """Give each request its own client, so that requests keep arriving however slow the replies are."""
+
+    def trials(random: Random, size: int) -> Iterator[Trial]:
+        for trial in source(random, size):
+            calls = [call for _, calls in trial.workload for call in calls if isinstance(call, TimedCall)]
+            timed = [replace(call, at=round(call.at + call.after, 6), after=0.0) for call in calls]
+            timed.sort(key=lambda call: call.at)
+            workload = tuple((f"c{number}", (call,)) for number, call in enumerate(timed, start=1))
+            yield trial.with_workload(workload)
+
+    return trials
+
+
+# Trials in which the set of reachable backends changes in phases, each long enough for a backend to count as dead.
+
+PHASES = 6
+PHASE = 7.5  # The length of a phase, in periods.
+UNUSUAL_KEYS = ("", "0", "home", "Home", " home ", "menü", "a/b:c", "page/" * 30)
+
+DUPLICATION_CHANCE = 0.4  # The link to one backend duplicates messages for the whole trial.
+RESTART_CHANCE = 0.5  # The balancer restarts once, if the stage permits that.
+
+
+def churn(system: Callable[[Random], System], count: int, *, restarts: bool = False) -> Trials:
+    """Return `count` trials with the system's settings. If `restarts` is true, the balancer may restart, too."""
+
+    def trials(random: Random, size: int) -> Iterator[Trial]:
+        for index in range(count * size):
+            yield _churn_trial(random, system(random), restarts, rolling=index % 3 == 0)
+
+    return trials
+
+
+def _churn_trial(random: Random, system: System, restarts: bool, *, rolling: bool) -> Trial:
+    """Return one trial. In a rolling one, backends replace each other while no requests arrive."""
+    settings = _churn_settings(random, system)
+    period = settings["PERIOD"]
+    backends = [f"n{number}" for number, _ in enumerate(settings["service"], start=2)]
+    length = PHASE * period
+    faults = list(_outages(random, backends, length, rolling))
+    if random.random() < DUPLICATION_CHANCE:
+        backend = random.choice(backends)
+        jitter = period * random.choice((0.2, 2))
+        link = (BALANCER, backend, ("duplicate", 0.5), ("jitter", jitter))
+        faults.append(list(begin_and_end(0.0, PHASES * length, "one link", *link)))
+    if restarts and random.random() < RESTART_CHANCE:
+        crash_at = round(random.uniform(2, PHASES - 1) * length, 4)
+        restart_at = round(crash_at + period * random.choice((0.1, 1)), 4)
+        faults.append(list(begin_and_end(crash_at, restart_at, "crash", BALANCER)))
+
+    client_timeout = system.timeout or 0.0
+    if restarts:  # A crashed balancer never replies.
+        client_timeout = settings["TIMEOUT"] + period
+    workload = _workload(random, period, client_timeout, rolling)
+    trial = Trial(None, random.randrange(2**31), workload=workload, settings=settings)
+    return with_faults(trial, faults)
+
+
+def _churn_settings(random: Random, system: System) -> dict[str, Any]:
+    """Return the system's settings, sometimes with a longer timeout, and with no backend slower than the timeout."""
+    settings = dict(system.settings)
+    min_timeout = settings["PERIOD"] * random.choice((0, 0, 8))
+    timeout = max(settings["TIMEOUT"], min_timeout)
+    settings["TIMEOUT"] = timeout
+    settings["service"] = [round(timeout * random.choice((0.01, 0.1, 0.1, 0.3, 0.9)), 6) for _ in settings["service"]]
+    if "BACKOFF" in settings:
+        factor = max(1.0, timeout / 8 / settings["BACKOFF"])
+        settings["BACKOFF"] *= factor
+        settings["MAX_BACKOFF"] *= factor
+    return settings
+
+
+def _workload(random: Random, period: float, timeout: float, rolling: bool) -> dict[str, list[Call]]:
+    """Return one client for each request. The requests use a few keys in turn."""
+    keys = random.sample(UNUSUAL_KEYS, 5)
+    first_id, step = random.choice(((0, 1), (0, 2**16), (20, -1), (10**12, 1)))  # IDs are unique, but follow no rule.
+    workload: dict[str, list[Call]] = {}
+    for index, at in enumerate(_arrivals(random, rolling)):
+        request = Request(first_id + index * step, keys[index % len(keys)])
+        workload[f"c{index + 1}"] = [TimedCall(BALANCER, request, timeout, at=round(at * period, 6))]
+    return workload
+
+
+def _arrivals(random: Random, rolling: bool) -> Iterator[float]:
+    """Yield times in periods. Each phase ends with a burst, and in some, requests also arrive while health changes."""
+    for phase in range(PHASES):
+        early_count = 0 if rolling else random.choice((0, 12))
+        early = [random.uniform(0, 6.5) for _ in range(early_count)]
+        late = [random.uniform(6.6, PHASE) for _ in range(random.randint(5, 9))]
+        yield from sorted(phase * PHASE + at for at in early + late)
+
+
+def _outages(random: Random, backends: Sequence[str], length: float, rolling: bool) -> Iterator[list[FaultEvent]]:
+    """Yield crashes, pauses and runs of lost pings. Often, as many backends recover as fail at the same moment."""
+    down = []  # The backends that are down in each phase.
+    count = random.randrange(len(backends))
+    for _ in range(PHASES):
+        count = random.choice((count, count, random.randint(0, len(backends))))
+        down.append(random.sample(backends, count))
+    if rolling:
+        count = max(1, len(backends) // 3)
+        down = [[]]
+        down += [random.sample(backends, count) for _ in range(PHASES - 1)]
+    for node in backends:
+        states = [node in nodes for nodes in down]
+        for is_down, group in groupby(range(PHASES), states.__getitem__):
+            if not is_down:
+                continue
+            phases = list(group)
+            begin = round(phases[0] * length, 4)
+            end = round((phases[-1] + 1) * length, 4)
+            lost_pings = ("drop", "Ping", BALANCER, node, 1000)
+            fault = random.choice((("crash", node), ("pause", node), lost_pings, lost_pings))
+            yield list(begin_and_end(begin, end, *fault))
+
+
+# Trials with a steady stream of requests, for behavior that shows only over many requests.
+
+STALL = (1.0, 4.0)  # The interval in which the backends of `stalled_backends` stall, in seconds.
+RECOVERED_AT = 16.0  # seconds
+KEY_COUNT = 300  # The number of keys in `growing_cluster`.
+JOIN_AT = 3.5  # The time at which its fourth backend joins, in seconds.
+KEY_PATTERNS = ("user{}", "/restaurants/downtown/lunch/menus/{}/dishes/today/index.html")
+
+
+def stream(keys: Sequence[str], rate: float, begin: float, first_id: int = 1) -> dict[str, list[Call]]:
+    """Return one client per key, at `rate` requests per second."""
+    workload: dict[str, list[Call]] = {}
+    for index, key in enumerate(keys):
+        number = first_id + index
+        at = round(begin + index / rate, 6)
+        workload[f"c{number}"] = [TimedCall(BALANCER, Request(number, key), CLIENT_TIMEOUT, at=at)]
+    return workload
+
+
+def _steady_trial(random: Random, workload: dict[str, list[Call]], settings: Settings) -> Trial:
+    return Trial(None, random.randrange(2**31), workload=workload, settings=settings)
+
+
+def one_slow_backend(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which one of four backends is 25 times as slow as the others."""
+    for _ in range(size):
+        settings = {"PERIOD": 0.4, "TIMEOUT": 1.0, "service": random.sample((0.5, 0.02, 0.02, 0.02), 4)}
+        yield _steady_trial(random, stream(["home"] * 120, rate=40, begin=0.7), settings)
+
+
+def flood(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which hundreds of requests are outstanding at once, so that every counter grows large."""
+    for _ in range(size):
+        backends = random.choice((3, 7))
+        service = [random.choice((0.03, 0.05, 0.2)) for _ in range(backends)]
+        workload = stream(["home", "menu", "home"] * 90, rate=300, begin=0.7)
+        settings = {"PERIOD": 0.4, "TIMEOUT": 1.6, "service": service}
+        yield _steady_trial(random, workload, settings)
+
+
+def lost_pings(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which a backend misses a run of health checks while it works through its queue."""
+    cases = [  # The service time of each backend, and the number of pings that n2 misses at first.
+        ((0.7,), 9),
+        ((0.7, 0.65), 9),
+        ((0.3, 0.65), 4),
+        ((0.04,), 1),
+        ((0.04, 0.3), 9),
+    ]
+    for service, lost in cases * size:
+        settings = {"PERIOD": 0.1, "TIMEOUT": 0.8, "service": service}
+        workload = stream(["home"], rate=1, begin=0.19)
+        workload |= stream(["home"] * 24, rate=14.3, begin=0.33, first_id=2)
+        trial = _steady_trial(random, workload, settings)
+        first_loss = begin_and_end(0.18, 1.1, "drop", "Ping", BALANCER, "n2", lost)
+        second_loss = begin_and_end(1.25, 2.0, "drop", "Ping", BALANCER, "n2", random.choice((1, 2, 7)))
+        yield with_faults(trial, [list(first_loss), list(second_loss)])
+
+
+def short_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which backends are considered dead and then recover while attempts are still outstanding."""
+    for _ in range(6 * size):
+        service = [random.choice((0.05, 0.2, 0.3)) for _ in range(2)]
+        settings = {"PERIOD": 0.1, "TIMEOUT": 0.8, "service": service}
+        # The slower backend may get no requests at all, depending on how the balancer breaks ties.
+        faster = "n2" if service[0] <= service[1] else "n3"
+        yield _with_outages(random, settings, faster)
+
+
+def total_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which a small retry budget is in use while the only backend comes and goes."""
+    for _ in range(10 * size):
+        cost = random.choice((2, 3, 5))
+        timeout = random.choice((0.1, 0.2))
+        settings = {
+            "PERIOD": 0.1,
+            "TIMEOUT": timeout,
+            "service": (1.2 * timeout,),
+            "MAX_ATTEMPTS": random.randint(2, 4),
+            "BACKOFF": timeout,
+            "MAX_BACKOFF": 3 * timeout,
+            "RETRY_COST": cost,
+            "MAX_TOKENS": 3 * cost,
+        }
+        yield _with_outages(random, settings, "n2")
+
+
+def _with_outages(random: Random, settings: Settings, node: str) -> Trial:
+    trial = _steady_trial(random, stream(["home"] * 30, rate=11.3, begin=0.03), settings)
+    begins = [round(random.uniform(low, low + 0.3), 3) for low in (0.4, 1.5)]
+    outages = []
+    for begin in begins:
+        end = round(begin + random.uniform(0.3, 0.75), 3)
+        verb = random.choice(("crash", "pause"))
+        outages.append(list(begin_and_end(begin, end, verb, node)))
+    return with_faults(trial, outages)
+
+
+def endless_timeouts(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which every request uses all of its attempts."""
+    settings = {
+        "PERIOD": 0.4,
+        "TIMEOUT": 0.2,
+        "service": (30.0,),
+        "MAX_ATTEMPTS": 6,
+        "BACKOFF": 0.05,
+        "MAX_BACKOFF": 0.6,
+        "RETRY_COST": 1,
+        "MAX_TOKENS": 300,
+    }
+    for _ in range(size):
+        yield _steady_trial(random, stream(["home"] * 72, rate=40, begin=0.7), settings)
+
+
+def stalled_backends(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which backends that are busy 60% of the time all stall for three seconds."""
+    settings = {
+        "PERIOD": 0.4,
+        "TIMEOUT": 1.0,
+        "service": (0.2, 0.2),
+        "stall": STALL,
+        "MAX_ATTEMPTS": 4,
+        "BACKOFF": 0.1,
+        "MAX_BACKOFF": 1.0,
+        "RETRY_COST": 10,
+        "MAX_TOKENS": 50,
+    }
+    for _ in range(size):
+        yield _steady_trial(random, stream(["home"] * 110, rate=6, begin=0.7), settings)
+
+
+def growing_cluster(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that request many keys from three of eight backends, and again after a fourth has joined."""
+    settings = {"PERIOD": 0.4, "TIMEOUT": 1.0, "service": (0.001,) * 8}
+    for index in range(1 + size):
+        first = random.randint(2, 7)
+        absent = [f"n{number}" for number in range(2, 10) if not first <= number < first + 3]
+        random.shuffle(absent)
+        joining, *others = absent
+        crashes = [list(begin_and_end(0.0, JOIN_AT, "crash", joining))]
+        crashes += [list(begin_and_end(0.0, 5.0, "crash", node)) for node in others]
+        pattern = KEY_PATTERNS[index % len(KEY_PATTERNS)]
+        keys = [pattern.format(number) for number in random.sample(range(10**4), KEY_COUNT)]
+        before = stream(keys, rate=500, begin=2.5)
+        after = stream(keys, rate=500, begin=JOIN_AT + 0.7, first_id=KEY_COUNT + 1)
+        yield with_faults(_steady_trial(random, before | after, settings), crashes)

@@ -1,1 +1,0 @@
-"""Reference models that find violations in a run of lab06."""

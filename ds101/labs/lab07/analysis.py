@@ -1,0 +1,159 @@
+"""The functions that analyze a run of lab07."""
+
+from __future__ import annotations
+
+import reprlib
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from itertools import takewhile
+from math import inf
+
+from ds101.event import NOT_KEPT, Event, base_name
+from ds101.labs.lab07.given import COORDINATOR, FILES, Task
+from ds101.labs.lab07.harness import FileServer, Memory
+from ds101.labs.lab07.scenarios import deadline
+from ds101.trace import Trace
+from ds101.trials import Run
+from ds101.units import Seconds
+
+# The contents of the file server at each event of a run.
+
+_abbreviation = reprlib.Repr()
+_abbreviation.maxstring = 80
+
+
+def job_of(run: Run) -> FileServer:
+    """Return a detached node from which the job's settings, tasks and file names can be read."""
+    node = object.__new__(run.classes[FILES])
+    assert isinstance(node, FileServer)
+    return node
+
+
+def all_tasks(job: FileServer) -> list[Task]:
+    """Return the tasks of both phases."""
+    return [*job.tasks("map"), *job.tasks("reduce")]
+
+
+def task_of(event: Event) -> Task:
+    """Return the task that an event's message is or contains."""
+    fields = event.body if event.type == "Task" else event.body["task"]["body"]
+    return Task(fields["kind"], fields["number"])  # A student's subclass of `Task` may have more fields.
+
+
+def hides_a_write(event: Event) -> bool:
+    """Return whether this is a write whose fields are unknown. Real processes do not record long messages."""
+    return event.type in ("Append", "Rename") and NOT_KEPT in event.body
+
+
+def file_history(run: Run) -> Iterator[tuple[Event, Memory]]:
+    """Yield each event with the files that workers had written by then, for as long as their contents are known."""
+    files = Memory()
+    for event in takewhile(lambda event: not hides_a_write(event), run.trace):
+        if event.kind == "deliver" and event.node == FILES and event.type == "Append":
+            files.append(**event.body)
+        elif event.kind == "deliver" and event.node == FILES and event.type == "Rename":
+            for old, new in event.body["names"].items():
+                files.rename(old, new)
+        yield event, files
+
+
+def difference(actual: Mapping[str, list[str]], expected: Mapping[str, list[str]]) -> str:
+    """Describe the first key whose values differ, or return an empty string."""
+    for key in [*expected, *actual]:
+        if actual.get(key) != expected.get(key):
+            has, should_have = (_abbreviation.repr(values.get(key, [])) for values in (actual, expected))
+            return f"The output for the key {key!r} is {has}, but it should be {should_have}."
+    return ""
+
+
+# The tasks and clients that were still waiting at their deadline. A run that ends earlier proves nothing.
+
+ROUNDING = 1e-6  # seconds
+
+
+def time_limit(run: Run) -> Seconds:
+    """Return the fault-free time within which the run's job must finish."""
+    job = job_of(run)
+    return deadline(job.TASK_TIMEOUT, job.SPLITS + job.PARTS, len(run.classes) - 2)
+
+
+def stable_since(run: Run) -> Seconds:
+    """Return the time by which all faults had ended and the messages that they delayed had arrived."""
+    if run.down:
+        return inf
+    last_fault = run.last_fault_at
+    affected = {event.id for event in run.trace if event.kind == "send" and event.at < last_fault}
+    arrivals = (event.at for event in run.trace if event.kind in ("deliver", "drop") and event.cause in affected)
+    return max(last_fault, max(arrivals, default=0.0))
+
+
+def first_reports(run: Run) -> dict[Task, Seconds]:
+    """Return the time at which a worker first reported each of the job's tasks. It is infinite if none did."""
+    times = dict.fromkeys(all_tasks(job_of(run)), inf)
+    for event in run.trace:
+        is_report = event.kind == "send" and event.type == "Done" and event.src != COORDINATOR
+        if is_report and times.get(task := task_of(event)) == inf:
+            times[task] = event.at
+    return times
+
+
+def overdue_client(run: Run) -> str:
+    """Describe a client that the coordinator did not notify in time, or return an empty string.
+
+    The trace is used instead of the history, because a client may time out during a long outage.
+    """
+    asked: dict[str, Seconds] = {}  # By the address of the call.
+    waiting: set[str] = set()
+    ended: dict[str, Seconds] = {}
+    for event in run.trace:
+        if event.type == "Wait" and event.kind in ("send", "deliver"):
+            asked.setdefault(event.src, event.at)
+            waiting |= {event.src} if event.kind == "deliver" else set()
+        elif event.type == "Finished" and event.kind == "send" and event.dst in waiting:
+            waiting.remove(event.dst)
+            ended[event.dst] = event.at
+        elif event.kind == "crash" and event.node == COORDINATOR:
+            waiting.clear()
+    limit = time_limit(run) - ROUNDING
+    for client, end in {**ended, **dict.fromkeys(sorted(waiting), run.ended_at)}.items():
+        if end - asked[client] > limit and end > (due := max(asked[client], stable_since(run)) + limit):
+            return (
+                f"{base_name(client)} sent Wait at {asked[client]:.2f} s, "
+                f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."
+            )
+    return ""
+
+
+def ignored_assignment(run: Run) -> Event | None:
+    """Return the delivery of a task that its worker never reported afterward, although it did not crash.
+
+    One report covers all earlier copies of a task. A worker may need half a timeout for each task that it received.
+    """
+    pending: dict[tuple[str, Task], Event] = {}
+    received = Counter[str]()
+    for event in run.trace:
+        if event.kind == "deliver" and event.type == "Task":
+            pending.setdefault((event.node, task_of(event)), event)
+            received[event.node] += 1
+        elif event.kind == "send" and event.type == "Done" and event.dst == COORDINATOR:
+            pending.pop((event.node, task_of(event)), None)
+        elif event.kind == "crash":
+            pending = {key: delivery for key, delivery in pending.items() if delivery.node != event.node}
+    stable = stable_since(run) if pending else inf
+    for delivery in pending.values():
+        backlog = received[delivery.node] * job_of(run).TASK_TIMEOUT / 2
+        if max(delivery.at, stable) + time_limit(run) + backlog < run.ended_at:
+            return delivery
+    return None
+
+
+# The events that a report shows.
+
+HIDDEN_KINDS = ("set", "cancel", "change")
+HARNESS_TYPES = ("ScriptedAssignment", "ScriptedReply", "ScriptedRetry", "MockAttempt")
+
+
+def protocol_events(trace: Trace) -> Trace:
+    """Leave out the setting of timers, and the messages and timers that only drive the test nodes."""
+    kept = [event for event in trace if event.kind not in HIDDEN_KINDS and event.type not in HARNESS_TYPES]
+    return trace.with_events(kept)

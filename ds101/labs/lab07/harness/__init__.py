@@ -1,1 +1,0 @@
-"""The nodes that surround the code under test in lab07."""

@@ -1,1 +1,0 @@
-"""The nodes that surround the student's servers in lab08."""

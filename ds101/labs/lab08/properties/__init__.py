@@ -1,1 +1,0 @@
-"""The graded properties of lab08, with one module for each task."""

@@ -1,0 +1,605 @@
+"""The systems from which the trials of lab08 are generated."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import chain, count
+from random import Random
+from typing import Any
+
+from ds101.history import Call
+from ds101.labs.lab08.given import (
+    CONTROLLER,
+    FIRST,
+    Decided,
+    GetConfiguration,
+    InstallShard,
+    Join,
+    Leave,
+    Lock,
+    Member,
+    ShardInstalled,
+    Update,
+)
+from ds101.labs.lab08.harness import Assign
+from ds101.labs.numbered_requests import AGAIN, NEXT
+from ds101.labs.stages.student_nodes import with_settings
+from ds101.trials import System, Trial, TrialGenerator, Turn
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.fault_types import (
+    CRASH,
+    CRASH_LOOP,
+    CRASHES,
+    DELAY,
+    DUPLICATION,
+    LOSS,
+    ONE_WAY_PARTITION,
+    PARTITION,
+    PARTITIONS,
+    PAUSE,
+    REORDERING,
+    STALE_MESSAGES,
+    UNRELIABLE_LINKS,
+    Window,
+    link_fault,
+    message_loss,
+)
+from ds101.trials.generator import GeneratedTrials
+from ds101.trials.scales import log_int, log_uniform, similar_strings
+from ds101.trials.system import node_names
+from ds101.trials.trial import Settings, TimedCall
+from ds101.units import Seconds
+from ds101.world.faults import ANY, ANY_NODE
+
+# A trial generator whose clients retry their last requests after all faults have ended.
+#
+# A request that never gets a reply may or may not have been executed, which hides bugs such as a lost update. The
+# auditor cannot retry such a request, because its number is not known until the trial runs.
+
+GIVE_UP_CHANCE = 1 / 3  # The clients of a trial make no final retries.
+
+
+class WithFinalRetries(TrialGenerator):
+    """A generator that adds the retries to two thirds of its trials. In the others, the clients give up."""
+
+    def __call__(self, random: Random, size: int = 1) -> GeneratedTrials:
+        """Return an iterator over `size * count` trials."""
+        return TrialsWithFinalRetries(self, random, size * self.count)
+
+
+class TrialsWithFinalRetries(GeneratedTrials):
+    """The iterator that `WithFinalRetries` returns."""
+
+    def __next__(self) -> Trial:
+        trial = super().__next__()
+        if Random(f"{trial.seed} {trial.seconds}").random() < GIVE_UP_CHANCE:
+            return trial
+        return _with_final_retries(trial)
+
+
+def _with_final_retries(trial: Trial) -> Trial:
+    settings = dict(trial.settings)
+    interval = settings["RETRY_INTERVAL"]
+    servers = node_names(settings["servers"])
+    workload = []
+    for index, (name, calls) in enumerate(trial.workload):
+        at = round(trial.seconds + (2 + index / 2) * interval, 6)
+        retries = _retries(calls, servers, 2 * interval, at)
+        workload.append((name, (*calls, *retries)))
+
+    # A retry can also repair a partial update, so another client reads the accounts first.
+    _, audit_calls = trial.audit[0]
+    accounts = audit_calls[0].request.amounts
+    read = Update("reader", 1, dict.fromkeys(accounts, 0))
+    reads = tuple(TimedCall(server, read, interval, at=trial.seconds) for server in servers)
+    return trial.with_workload((*workload, ("reader", reads)))
+
+
+def _retries(calls: tuple[Call, ...], servers: list[str], timeout: Seconds, at: Seconds) -> list[Call]:
+    """Return calls that send a client's last new update to every server again, if it has one."""
+    for call in reversed(calls):
+        if isinstance(call.request, Update) and call.request.number == NEXT:
+            retry = replace(call.request, number=AGAIN)
+            return [TimedCall(server, retry, timeout, at=at) for server in servers]
+    return []
+
+
+# A trial generator that reads the shards one at a time, just before a long outage ends.
+#
+# A lock that has expired leaves a transfer partly visible. Retries often repair that as soon as the outage ends, and a
+# read of all accounts would have to wait until then.
+
+LEAD = 4  # The reads begin this many retry intervals before the outage ends.
+
+
+class WithOutageReads(TrialGenerator):
+    """A generator that adds final retries, and reads the accounts of the audit's first call during each outage."""
+
+    def __call__(self, random: Random, size: int = 1) -> GeneratedTrials:
+        """Return an iterator over `size * count` trials."""
+        return _Trials(self, random, size * self.count)
+
+
+class _Trials(TrialsWithFinalRetries):
+    def __next__(self) -> Trial:
+        trial = super().__next__()
+        if not trial.faults.steps:
+            return trial
+        return trial.with_workload((*trial.workload, ("observer", _reads(trial))))
+
+
+def _reads(trial: Trial) -> tuple[Call, ...]:
+    """Read the first account of each shard, forward and then backward, so that each is read after every other one."""
+    settings = dict(trial.settings)
+    interval = settings["RETRY_INTERVAL"]
+    member: Any = with_settings(Member, SHARDS=settings["SHARDS"])
+    _, audit_calls = trial.audit[0]
+    first_accounts: dict[int, str] = {}
+    for account in audit_calls[0].request.amounts:
+        first_accounts.setdefault(member.shard_of(account), account)
+    accounts = list(first_accounts.values())
+    accounts += reversed(accounts[:-1])
+
+    at = round(trial.faults.steps[-1].at - LEAD * interval, 6)
+    # A read may go unanswered, so each has its own client.
+    reads = [Update(f"observer{number}", 1, {account: 0}) for number, account in enumerate(accounts, start=1)]
+    servers = node_names(settings["servers"])
+    return tuple(TimedCall(server, read, interval / 4, at=at) for read in reads for server in servers)
+
+
+# The accounts of a trial, the operations of its clients, and its final audit.
+
+AUDITOR = "late"  # The client that inspects the servers at the end. Earlier replay lines contain this name.
+AUDIT_ROUNDS = 3  # The number of times that the auditor sends each transaction to each server.
+CONFUSABLE_SHARDS = (0, 1, 2, 9, 10, 11)  # As strings, these numbers sort differently, and one is a prefix of others.
+
+DEPOSITS_CHANCE = 0.25  # A trial of transactions has deposits and payments even though its accounts start with money.
+DEPOSIT_CHANCE = 0.4  # In a trial with deposits, an update of several accounts is a deposit or payment, not a transfer.
+BOUNDARY_AMOUNT_CHANCE = 0.25  # An amount is the opening balance, half of it, or one more than it.
+DESCENDING_READS_CHANCE = 0.8  # The reads after a transfer begin with the shard that is usually locked last.
+ALL_SHARDS_CHANCE = 0.3  # A reassignment includes the shards that no client uses.
+
+
+class Workload:
+    """The operations of one trial. They use only a few shards and accounts, so that they often conflict.
+
+    Args:
+        random: The source of randomness.
+        settings: The trial's settings.
+        transactions: Whether the accounts of a request may be in different shards.
+        retired: A server that clients do not call and that no operation assigns a shard to.
+    """
+
+    def __init__(self, random: Random, settings: Settings, *, transactions: bool, retired: str = "") -> None:
+        self._random = random
+        self.settings = settings
+        self.transactions = transactions
+        self._interval = settings["RETRY_INTERVAL"]
+        self._opening = settings["OPENING_BALANCE"]
+        servers = [name for name in node_names(settings["servers"]) if name != retired]
+        self.servers = random.sample(servers, len(servers))
+        self._accounts = _accounts_by_shard(random, settings["SHARDS"])
+        self.shards = self._draw_shards()
+        # This timeout suffices for a design that advances by only one shard per retry interval.
+        self._transaction_timeout = (8 + 2 * len(self.shards)) * self._interval
+        self._used_accounts = [account for shard in self.shards for account in self._accounts[shard]]
+        self._has_deposits = not transactions or not self._opening or random.random() < DEPOSITS_CHANCE
+        self._guests = self._draw_guests()
+
+    def _draw_shards(self) -> list[int]:
+        """Draw the shards that the clients use."""
+        candidates: Sequence[int] = range(len(self._accounts))
+        if max(CONFUSABLE_SHARDS) in candidates:
+            candidates = CONFUSABLE_SHARDS
+        counts = (2, 3, 4, 4, 5) if self.transactions else (1, 2, 2, 3)
+        used = min(self._random.choice(counts), len(candidates))
+        return sorted(self._random.sample(candidates, used))
+
+    def _draw_guests(self) -> list[Update]:
+        """Draw one request for each of a few clients. Any other client, including the auditor, can retransmit it."""
+        if self.transactions:
+            changes = [self._amounts(), self._amounts()]
+        else:
+            deposits = [{self._accounts[shard][0]: 3} for shard in self.shards]
+            changes = [*deposits, self._amounts()]
+        return [Update(f"ada{number}", 1, amounts) for number, amounts in enumerate(changes, start=1)]
+
+    def _scope(self) -> list[str]:
+        """Return accounts that one request may combine, in random order."""
+        accounts = self._used_accounts
+        if not self.transactions:
+            accounts = self._accounts[self._random.choice(self.shards)]
+        return self._random.sample(accounts, len(accounts))
+
+    def _amounts(self) -> dict[str, int]:
+        """Draw a transfer or a payment. It often leaves a balance of exactly zero, or would overdraw it by one."""
+        random = self._random
+        unit = self._opening or 10
+        first, *others = self._scope()[: random.choice((2, 2, 3, 4, 15, 15))]
+        if random.random() < BOUNDARY_AMOUNT_CHANCE:
+            amount = random.choice((unit, unit // 2, unit + 1))
+        else:
+            amount = random.randint(1, unit // 5)
+
+        if not others or (self._has_deposits and random.random() < DEPOSIT_CHANCE):
+            amount = random.choice((amount, amount, -amount, -amount, -amount, 2**53 + 1))
+            small_changes = {account: random.choice((0, 1, -1)) for account in others[1:]}
+            return {first: amount, **small_changes}
+
+        payee, *bystanders = others
+        amounts = {account: random.choice((0, 1, -1, 2)) for account in bystanders}
+        amounts[payee] = amount - sum(amounts.values())  # The amounts of a transfer add up to zero.
+        amounts[first] = -amount
+        return dict(random.sample(sorted(amounts.items()), len(amounts)))
+
+    def _to_each_server(self, request: Update, timeout: Seconds | None = None, after: Seconds = 0.0) -> list[Call]:
+        """Send a request to every server in random order, and keep its number even after one has answered."""
+        first, *others = self._random.sample(self.servers, len(self.servers))
+        retry = replace(request, number=AGAIN) if request.number == NEXT else request
+        return [Call(first, request, timeout, after), *(Call(server, retry, timeout) for server in others)]
+
+    def update(self, turn: Turn) -> list[Call]:
+        """Change some balances. Like every new request, this becomes a retry if the previous one is unanswered."""
+        return self._to_each_server(Update(turn.client, NEXT, self._amounts()))
+
+    def wide_transfer(self, turn: Turn) -> list[Call]:
+        """Change the first account of every shard by a small amount, so that any partial transfer is visible."""
+        return self._to_each_server(Update(turn.client, NEXT, self._wide_amounts()))
+
+    def same_transfer(self, turn: Turn) -> list[Call]:
+        """Make a wide transfer that differs from the others of this trial only in its client and its number."""
+        return self._to_each_server(Update(turn.client, NEXT, self._repeated_amounts))
+
+    @cached_property
+    def _repeated_amounts(self) -> dict[str, int]:
+        return self._wide_amounts()
+
+    def _wide_amounts(self) -> dict[str, int]:
+        payer, *payees = self._random.sample([self._accounts[shard][0] for shard in self.shards], len(self.shards))
+        amounts = {payee: self._random.randint(1, 9) for payee in payees}
+        amounts[payer] = -sum(amounts.values())
+        return amounts
+
+    def transfer_and_reads(self, client: str) -> list[Call]:
+        """Make a wide transfer, and then read its accounts one at a time, so that each shard sees a newer request."""
+        calls = self._to_each_server(Update(client, NEXT, self._wide_amounts()), self._transaction_timeout)
+        for shard in sorted(self.shards, reverse=self._random.random() < DESCENDING_READS_CHANCE):
+            calls += self._to_each_server(Update(client, NEXT, {self._accounts[shard][0]: 0}), self._interval / 2)
+        return calls
+
+    def read(self, turn: Turn) -> list[Call]:
+        """Read one account, or as many as a request may name."""
+        accounts = self._scope()
+        reads_one = self._random.choice((True, False))
+        if reads_one:
+            accounts = accounts[:1]
+        return self._to_each_server(Update(turn.client, NEXT, dict.fromkeys(accounts, 0)))
+
+    def burst(self, turn: Turn) -> list[Call]:
+        """Send several requests without a pause."""
+        length = self._random.choice((2, 3, 4, 11))
+        operations = self._random.choices((self.update, self.read), weights=(3, 1), k=length)
+        return [call for operation in operations for call in operation(turn)]
+
+    def overlap(self, turn: Turn) -> list[Call]:
+        """Start a transfer, let a second client use its accounts one at a time in the meantime, and retry it."""
+        transfer = Update(turn.client, NEXT, self._amounts())
+        timeout = round(self._interval * log_uniform(self._random, 0.02, 0.3), 6)
+        calls = self._to_each_server(transfer, timeout)
+        for account in self._random.choices(list(transfer.amounts), k=3):
+            amount = self._random.randint(0, 1) if self._has_deposits else 0
+            calls += self._to_each_server(Update(f"{turn.client}x", NEXT, {account: amount}), self._interval / 4)
+        return [*calls, *self._to_each_server(replace(transfer, number=AGAIN))]
+
+    def repeat(self, turn: Turn) -> list[Call]:
+        """Repeat the client's latest request, or deliver a delayed duplicate of an earlier one."""
+        number = AGAIN - self._random.choice((0, 0, 1, 1, 2, 9))
+        return self._to_each_server(Update(turn.client, number, self._amounts()))
+
+    def guest(self, _: Turn) -> list[Call]:
+        """Transmit a request that other clients also transmit, possibly at the same time."""
+        return self._to_each_server(self._random.choice(self._guests))
+
+    def early_guests(self) -> list[Call]:
+        """Put entries into the deduplication tables before the first migration."""
+        return [Call(FIRST, request, self._interval) for request in self._guests[:-1]]
+
+    def crowd(self) -> list[Call]:
+        """Fill a deduplication table with dozens of clients, which read once and never return."""
+        amounts = dict.fromkeys(list(self._guests[0].amounts)[:2], 0)
+        size = self._random.choice((20, 40, 70))
+        requests = [Update(f"guest{number}", 1, amounts) for number in range(size)]
+        return [call for request in requests for call in self._to_each_server(request, self._interval / 2)]
+
+    def move(self, turn: Turn) -> list[Call]:
+        """Move a shard between updates, often back and forth, and before the previous migration has finished."""
+        random = self._random
+        calls = self.update(turn)
+        shard = random.choice(self.shards)
+        route = random.sample(self.servers, random.randint(2, len(self.servers)))
+        if self.transactions:
+            moves = random.choice((1, 1, 2))
+        else:
+            moves = random.choice((1, 2, 3, 4, 5, log_int(random, 6, 14)))
+        for step in range(moves):
+            calls += self.spread([shard], [route[step % len(route)]])
+            operation = random.choice((self.update, self.update, self.repeat))
+            first, *others = operation(turn)
+            pause = round(self._interval * log_uniform(random, 0.4, 2.5), 6)
+            calls += [replace(first, after=pause), *others]
+        return calls
+
+    def reshuffle(self, _: Turn) -> list[Call]:
+        """Reassign several shards at once."""
+        shards: Sequence[int] = self.shards
+        if self._random.random() < ALL_SHARDS_CHANCE:
+            shards = range(len(self._accounts))
+        return self.spread(shards, self._random.choices(self.servers, k=2))
+
+    def spread(self, shards: Sequence[int], owners: Sequence[str], after: Seconds = 0.0) -> list[Call]:
+        """Assign shards to these owners in turn."""
+        calls = []
+        for index, shard in enumerate(shards):
+            owner = owners[index % len(owners)]
+            pause = after if index == 0 else 0.0
+            calls.append(Call(CONTROLLER, Assign(shard, owner), self._interval, pause))
+        return calls
+
+    def audit(self) -> list[Call]:
+        """Read all accounts, and retry the guests' requests."""
+        if self.transactions:
+            return self._transaction_audit()
+        reads = [Update(AUDITOR, NEXT, dict.fromkeys(accounts, 0)) for accounts in self._accounts]
+        calls = []
+        for request in (*self._guests, *reads):
+            calls += self._to_each_server(request, 4 * self._interval)
+        calls[-1] = replace(calls[-1], after=2 * self._interval)  # The pause reveals any retransmissions.
+        return calls
+
+    def _transaction_audit(self) -> list[Call]:
+        first_read = Update(AUDITOR, 1, dict.fromkeys(self._used_accounts, 0))
+        last_read = Update(f"{AUDITOR}r", 1, dict.fromkeys(self._used_accounts, 0))
+        calls = []
+        for request in (first_read, *self._guests, last_read):
+            for _ in range(AUDIT_ROUNDS):
+                calls += self._to_each_server(request, self._transaction_timeout)
+        return calls
+
+
+def _accounts_by_shard(random: Random, shards: int) -> list[list[str]]:
+    """Choose one to three accounts for each shard, with a preference for names that are easy to confuse."""
+    member: Any = with_settings(Member, SHARDS=shards)
+    wanted = [random.choice((1, 1, 2, 3)) for _ in range(shards)]
+    accounts: list[list[str]] = [[] for _ in range(shards)]
+    names = chain(similar_strings(random), ["ada"], (f"a{number}" for number in count(1)))
+    while any(wanted):
+        name = next(names)
+        shard = member.shard_of(name)
+        if wanted[shard] and name not in accounts[shard]:
+            accounts[shard].append(name)
+            wanted[shard] -= 1
+    return accounts
+
+
+# The settings, operations and permitted faults of each task.
+
+DEADLINE = 20  # The number of retry intervals within which migrations and transactions must finish.
+OPERATOR = "operator"
+PAYERS = [f"payer{number}" for number in range(1, 7)]  # The clients of `lost_decisions`, which take turns.
+REAL_INTERVAL = 0.05  # seconds
+SERVER_NAMES = [name for name in node_names(14) if name != CONTROLLER]
+ALL_LINKS = tuple(kind.between((ANY, ANY)) for kind in (LOSS, DUPLICATION, REORDERING))  # This includes the clients'.
+LOSSY_AND_STALE = link_fault(lambda random, _: {"stale": 1.0, "loss": random.choice((0.15, 0.3))}, "stale")
+
+CONTROLLER_LINKS_CHANCE = 0.3  # In a store with two servers, the controller's links are unreliable, too.
+CROWD_CHANCE = 0.08  # Dozens of additional clients fill a deduplication table.
+
+
+def settings_for(servers: int, shards: int, interval: float, balance: int) -> Settings:
+    """Return the settings of a trial. Those in capitals become class attributes of the nodes."""
+    return {"servers": servers, "SHARDS": shards, "RETRY_INTERVAL": interval, "OPENING_BALANCE": balance}
+
+
+def _draw_settings(random: Random, **fixed: int) -> Settings:
+    drawn = settings_for(
+        servers=random.choice((2, 2, 2, 3, 3, 3, 4)),
+        shards=random.choice((1, 2, 3, 3, 4, 4, 4, 4, 5, 6, 12)),
+        interval=random.choice((0.005, 0.03, 0.15)),
+        balance=random.choice((100, 100, 100, 250, 250, 250, 10, 10, 0)),
+    )
+    return {**drawn, **fixed}
+
+
+def membership_changes(random: Random) -> System:
+    """A controller whose servers join and leave. There may be more servers than shards."""
+    names = SERVER_NAMES[: random.choice((2, 3, 5, 8, 13))]
+    shards = random.choice((log_int(random, 1, 40), random.randint(2, 13)))
+
+    def repeated_change(_: Turn) -> list[Join | Leave]:
+        kind = random.choice((Join, Leave))
+        request = kind(random.choice(names))
+        return [request, request]
+
+    def some_names() -> list[str]:
+        return random.sample(names, random.randint(1, len(names)))
+
+    final_requests = (GetConfiguration(), Join("n20"), Leave(FIRST))
+    return System(
+        nodes=[CONTROLLER],
+        unit=REAL_INTERVAL,
+        settings=settings_for(servers=0, shards=shards, interval=REAL_INTERVAL, balance=100),
+        operations=[
+            lambda _: Join(random.choice(names)),
+            lambda _: Leave(random.choice(names)),
+            lambda _: GetConfiguration(),
+            repeated_change,
+            lambda _: [Join(name) for name in some_names()],
+            lambda _: [Leave(name) for name in some_names()],
+        ],
+        max_clients=3,
+        max_operations=50,
+        faults=(CRASH, CRASH_LOOP),
+        max_outage=3,
+        crashable=[CONTROLLER],
+        audit={AUDITOR: [Call(CONTROLLER, request, 0.2) for request in final_requests]},
+    )
+
+
+def _store(random: Random, workload: Workload) -> System:
+    """Servers whose shards move while clients use them. Neighboring shards start out on different servers."""
+    interval = workload.settings["RETRY_INTERVAL"]
+    operations = [workload.move, workload.burst, workload.read, workload.repeat, workload.guest, workload.reshuffle]
+    if workload.transactions:
+        operations = [workload.burst, workload.burst, workload.overlap, *operations]
+    return System(
+        nodes=[*node_names(workload.settings["servers"]), CONTROLLER],
+        unit=interval,
+        settings=workload.settings,
+        operations=operations,
+        timeout=random.choice((0.5, 1.5, 3)) * interval,
+        max_clients=4,
+        max_operations=10,
+        max_faults=1,
+        warm_up=1.5 * interval,
+        fixed_workload={OPERATOR: workload.spread(workload.shards, workload.servers), "early": workload.early_guests()},
+        settle=(DEADLINE + 1) * interval,
+        audit={AUDITOR: workload.audit()},
+        latency=(0.01 * interval, random.choice((0.03, 0.1)) * interval),
+    )
+
+
+def crash_points(random: Random, *, transactions: bool) -> System:
+    """A small store with few other faults, whose trials are cheap enough to repeat for each crash site."""
+    settings = _draw_settings(random, servers=2, SHARDS=random.choice((2, 2, 3)), OPENING_BALANCE=100)
+    workload = Workload(random, settings, transactions=transactions)
+    system = _store(random, workload)
+    if transactions:
+        # Every trial has the first operation, which reaches the crash sites of a commit on both servers.
+        operations = [workload.wide_transfer, workload.update, workload.update, workload.move]
+        system = replace(system, operations=operations)
+    return replace(system, max_operations=6, faults=[LOSS], max_outage=4, crashable=workload.servers)
+
+
+def unreliable_links(random: Random, *, transactions: bool, repeats: bool = False) -> System:
+    """A busy store whose servers constantly lose messages and receive old ones. All transfers may be equal."""
+    shards = random.choice((3, 5, 5) if transactions else (1, 2, 2))
+    settings = _draw_settings(random, servers=random.choice((2, 2, 2, 3)), SHARDS=shards, OPENING_BALANCE=250)
+    workload = Workload(random, settings, transactions=transactions)
+    system = _store(random, workload)
+    if repeats:
+        system = replace(system, operations=[workload.same_transfer])
+    pair = ("n1", "n2")
+    if len(workload.servers) > 2 or random.random() < CONTROLLER_LINKS_CHANCE:
+        pair = (ANY_NODE, ANY_NODE)
+    window = Window(system.warm_up, 20 * system.unit, system.unit)
+    fixed_faults = LOSSY_AND_STALE.between(pair).draw(random, (), window)
+    return replace(system, max_operations=24, fixed_faults=fixed_faults)
+
+
+def lost_decisions(random: Random, *, transactions: bool) -> System:
+    """Clients that continue at once after a transfer, while the link between the servers loses messages.
+
+    If a client got its reply too early, its next request replaces the result that a locked shard still needs. The
+    losses are random, because designs differ in which message carries a decision and when it is sent.
+    """
+    settings = _draw_settings(random, servers=2, SHARDS=4, OPENING_BALANCE=250)
+    workload = Workload(random, settings, transactions=transactions)
+    system = _store(random, workload)
+    start = 5 * system.unit  # The shards have usually reached their first owners by now.
+    end = start + DEADLINE * system.unit
+    loss = begin_and_end(start, end, "one link", *workload.servers, ("loss", 0.3))
+    calls = [call for payer in PAYERS for call in workload.transfer_and_reads(payer)]
+    calls[0] = replace(calls[0], after=start)
+    return replace(
+        system,
+        operations=(),
+        fixed_workload={**system.fixed_workload, "payers": calls},
+        fixed_faults=list(loss),
+    )
+
+
+def mixed_faults(random: Random, *, transactions: bool) -> System:
+    """A store of any size, with every type of fault that the system model permits."""
+    workload = Workload(random, _draw_settings(random), transactions=transactions)
+    system = _store(random, workload)
+    servers = workload.servers
+    types = (Lock, Decided) if transactions else (InstallShard, ShardInstalled)
+    targeted_loss = message_loss(*types).among(*servers)
+    on_links = (*UNRELIABLE_LINKS, STALE_MESSAGES, *ALL_LINKS, targeted_loss, targeted_loss)
+    warm_up = random.choice((0, system.warm_up))
+    clients = dict(system.fixed_workload)
+    if random.random() < CROWD_CHANCE:
+        clients["crowd"] = workload.crowd()
+    return replace(
+        system,
+        max_clients=8,
+        max_operations=40,
+        faults=(*CRASHES, CRASH.among(*servers), PAUSE, *PARTITIONS, *on_links),
+        max_faults=8,
+        max_outage=25,
+        crashable=servers,
+        warm_up=warm_up,
+        fixed_workload=clients,
+    )
+
+
+def interruptions(random: Random, *, transactions: bool) -> System:
+    """A small store whose only fault is a long outage, which the generator begins at a message of an earlier run."""
+    shards = 3 if transactions else random.choice((1, 2))
+    # With the longest retry interval, an outage also outlasts timeouts that are given in seconds.
+    settings = settings_for(servers=2, shards=shards, interval=0.15, balance=250)
+    workload = Workload(random, settings, transactions=transactions)
+    operations = [workload.move]
+    if transactions:
+        operations = [workload.wide_transfer, workload.wide_transfer, workload.move]
+    kinds = (PARTITION, PARTITION, CRASH, ONE_WAY_PARTITION)
+    return replace(
+        _store(random, workload),
+        operations=operations,
+        max_operations=4,
+        faults=[kind.among(*workload.servers) for kind in kinds],
+        max_faults=0,
+        max_outage=260,
+    )
+
+
+def retirement(random: Random, *, transactions: bool) -> System:
+    """Transactions that continue after one server has handed over its shards and has stopped permanently."""
+    settings = _draw_settings(random, servers=3, SHARDS=random.randint(2, 4))
+    retired = random.choice((FIRST, FIRST, "n2"))
+    shards = range(settings["SHARDS"])
+    workload = Workload(random, settings, transactions=transactions, retired=retired)
+    system = _store(random, workload)
+    handover = workload.spread(shards, [retired])
+    handover += workload.spread(shards, workload.servers, after=2 * system.unit)
+    retired_at = (DEADLINE + 5) * system.unit
+    on_nodes = [kind.among(*workload.servers, CONTROLLER) for kind in (*CRASHES, *PARTITIONS)]
+    return replace(
+        system,
+        # A stale configuration could send a shard to the retired server, so no old messages are redelivered.
+        faults=(*on_nodes, LOSS, DELAY),
+        max_faults=6,
+        max_outage=10,
+        warm_up=retired_at + system.unit,
+        fixed_workload={**system.fixed_workload, OPERATOR: handover},
+        fixed_faults=[FaultEvent(retired_at, "crash", (retired,))],
+    )
+
+
+def keeps_handover(original: Trial, smaller: Trial) -> bool:
+    """Return whether a smaller trial of `retirement` still takes all shards away from the retired server.
+
+    This is necessary even if the server's crash has been removed, because no client calls that server.
+    """
+    return smaller.clients.get(OPERATOR) == original.clients.get(OPERATOR)
+
+
+def for_processes(random: Random, *, transactions: bool) -> System:
+    """A store whose trials take a few seconds of real time."""
+    settings = settings_for(servers=3, shards=4, interval=REAL_INTERVAL, balance=100)
+    workload = Workload(random, settings, transactions=transactions)
+    faults = (CRASH.among(*workload.servers), PARTITION, LOSS)
+    return replace(_store(random, workload), timeout=2 * REAL_INTERVAL, faults=faults, max_faults=3, max_outage=6)

@@ -1,0 +1,370 @@
+"""The functions that analyze a run of lab09."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import pairwise
+from math import inf
+from operator import itemgetter
+from typing import NamedTuple
+
+from ds101.checks.budget import Budget
+from ds101.checks.linearizability.check import linearizable
+from ds101.checks.model import REFUSED, Model
+from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.event import NOT_KEPT, RECONSTRUCTED
+from ds101.history import Operation
+from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
+from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Suspect
+from ds101.labs.lab09.scenarios import DEADLINE, PERIOD
+from ds101.labs.stages import Aim
+from ds101.trace import Trace
+from ds101.trials import Run
+from ds101.verdict import Verdict
+
+# The rules that the conditions check. A later task has more ways to break a rule, so it may have its own hint.
+
+
+class Rule(NamedTuple):
+    """A statement with its hints for Task 1, Task 2 and Task 3. An empty hint means that the previous one applies."""
+
+    statement: str
+    hint: str
+    failover_hint: str = ""
+    transfer_hint: str = ""
+
+    def requirement(self, backups: str) -> Requirement:
+        """Return the rule with the hint for the task whose setting `BACKUPS` has this value."""
+        failover_hint = self.failover_hint or self.hint
+        hints = {"never": self.hint, "first": failover_hint, "always": self.transfer_hint or failover_hint}
+        return Requirement(self.statement, hints[backups])
+
+
+EXECUTES_ONCE = Rule(
+    "A put or append takes effect at most once.",
+    "What do you do with a request whose number is equal to the client's latest one, or lower than it?",
+    failover_hint="Does the backup update its deduplication table, so that it recognizes a retry after a failover? "
+    "What does it do with a duplicate Forward?",
+    transfer_hint="How does a server recognize a request that was executed before it became the backup? Does it keep "
+    "anything from an earlier role when it installs the state?",
+)
+SAME_REPLY = Rule(
+    "Every retry of a put or append gets the same reply as the original.",
+    "Does the reply to a retry come from the saved result or from the key's current value? Can a superseded request's "
+    "seq be combined with another request's result?",
+    failover_hint="When the first reply left, had the backup executed the same requests in the same order? Does it "
+    "save their results in its deduplication table?",
+    transfer_hint="Does a new backup end up with exactly the primary's data and deduplication table? Can it be "
+    "promoted before it has them, or can a delayed message change them?",
+)
+KEEPS_WRITES = Rule(
+    "An acknowledged write is visible to all later requests, until a put replaces it.",
+    "At the moment when the primary replies, how does it know that the backup has executed this particular request? "
+    "Could a duplicate or delayed Ack mislead it?",
+    transfer_hint="Does the backup have exactly the primary's state when it calls ready()? What does a duplicate or "
+    "delayed Transfer, Installed or Ack do, whether it is from this view or an earlier one?",
+)
+PRIMARY_ONLY = Rule(
+    "A server replies only while its view names it as the primary.",
+    "Clients send each request to all servers. What does a server check before it replies?",
+    failover_hint="Does the server check its role on every path that sends a Reply? What happens to its waiting "
+    "requests when it learns that it is no longer the primary?",
+)
+NO_DEPOSED_PRIMARY = Rule(
+    "A deposed primary never answers a request that began after its successor took over.",
+    "Does the primary wait for the backup before every reply, even for a get or a retry? What does a promoted backup "
+    "do with a message from the previous view?",
+    transfer_hint="Which acknowledgment allowed the old primary to reply, and did both servers check the view number? "
+    "Can a backup call ready() before it has heard from the primary of its view?",
+)
+LINEARIZABLE = Rule(
+    "Every request takes effect once, at a single instant between its first attempt and its reply.",
+    "Is the value in each reply the key's value just after that operation? Can a duplicate or superseded request "
+    "change the data?",
+    failover_hint="Do both servers execute the same requests in the same order, even if messages are duplicated or "
+    "reordered? Can the primary reply before the backup has the request?",
+    transfer_hint="Does a new backup end up with exactly the primary's data and deduplication table? What does a "
+    "duplicate or delayed message do, whether it is from this view or an earlier one?",
+)
+SENDS_HEARTBEATS = Rule(
+    "Every server sends heartbeats to the view service.",
+    "The base class sends them once it has been started. Does the start method of each of your classes call "
+    "super().start() first?",
+)
+BECOMES_READY = Rule(
+    "When there are no faults and the view does not change, the backup calls ready() within 10 periods.",
+    "Does the primary start a transfer in every new view, even with no requests or the same backup, and repeat it "
+    "until that view's transfer is acknowledged? Where does the backup call ready()?",
+)
+ANSWERS_REQUESTS = Rule(
+    "When there are no faults and the view does not change, the primary answers within 10 periods.",
+    "Under which conditions does your handler send no Reply? Do you allow for gaps in a client's request numbers?",
+    failover_hint="If a Forward or its Ack is lost, who sends which message again? What happens to the waiting "
+    "requests when the view no longer has a backup?",
+    transfer_hint="If a Transfer or its Installed is lost, who sends which message again? After a view change, do "
+    "both servers agree that the transfer is finished, and on the next index?",
+)
+ANSWERS_RETRIES = Rule(
+    "The primary answers the retry of a request that has already been executed.",
+    "The first reply may have been lost. What does your server send when it recognizes a duplicate?",
+    failover_hint="What does the primary send when it recognizes a duplicate, perhaps one that it executed as the "
+    "backup? Is it still waiting for an acknowledgment that will never arrive?",
+)
+
+
+# The requests of a run and the servers' replies. Nothing here depends on the messages between servers.
+
+NO_VIEW = View(0, None, None)
+
+
+class Answer(NamedTuple):
+    """A reply, whether or not it arrived. `view` is the one that its server knew, or None if the trace has a gap."""
+
+    server: str
+    at: float
+    value: str
+    view: View | None
+
+
+@dataclass
+class Exchange:
+    """A request and the time of its first attempt, with the replies before and after its client's next request."""
+
+    request: Request
+    began: float
+    successor: View  # The latest view whose primary knew about it when the request began.
+    answers: list[Answer] = field(default_factory=list)
+    late_answers: list[Answer] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        request = self.request
+        arguments = repr(request.key) if request.op == "get" else f"{request.key!r}, {request.value!r}"
+        return f"{request.client}'s request {request.seq}, {request.op}({arguments})"
+
+
+def exchanges(run: Run) -> list[Exchange]:
+    """Return the exchanges of a run, in the order in which they began."""
+    found: list[Exchange] = []
+    latest: dict[str, Exchange] = {}
+    numbered: dict[tuple[str, int], Exchange] = {}
+    views: dict[str, View] = {}
+    incarnations: dict[str, int] = {}
+    successor = NO_VIEW
+    for event in run.trace:
+        body, node = event.body, event.node
+        if event.kind == "deliver" and event.type == "ViewUpdate" and event.src == VIEW_SERVICE:
+            view = View(*(body["view"].get("body", body["view"])[name] for name in ("number", "primary", "backup")))
+            if body["incarnation"] == incarnations.get(node) and view.number > views[node].number:
+                views[node] = view
+                successor = view if view.primary == node and view.number > successor.number else successor
+        elif event.kind != "send" or NOT_KEPT in body:
+            continue
+        elif event.type == "Ping" and body.get("incarnation", 0) > incarnations.get(node, 0):
+            incarnations[node], views[node] = body["incarnation"], NO_VIEW
+        elif event.type == "Request" and node == GATEWAY:
+            if body["client"] not in latest or body["seq"] > latest[body["client"]].request.seq:
+                found.append(Exchange(Request(**body), event.at, successor))
+                latest[body["client"]] = numbered[body["client"], body["seq"]] = found[-1]
+        elif event.type == "Reply" and event.dst == GATEWAY and (body["client"], body["seq"]) in numbered:
+            exchange = numbered[body["client"], body["seq"]]
+            answers = exchange.answers if exchange is latest[body["client"]] else exchange.late_answers
+            known = None if event.detail == RECONSTRUCTED else views.get(node, NO_VIEW)
+            answers.append(Answer(node, event.at, body["value"], known))
+    return found
+
+
+def without_heartbeats(trace: Trace) -> Trace:
+    """Leave out timers, heartbeats, calls to the gateway and view service, and all but the last final read."""
+    requests = [event for event in trace if event.kind == "send" and event.type == "Request" and event.src == GATEWAY]
+    reads = {
+        event.body["seq"]: event.at
+        for event in reversed(requests)
+        if event.body.get("client") == AUDITOR and event.body["op"] == "get"
+    }
+    if reads:
+        trace = trace.with_events([event for event in trace if not reads[min(reads)] <= event.at < reads[max(reads)]])
+    hidden = ("set", "cancel", "fire", "invoke", "ok", "fail", "info")
+    kept = [event for event in trace if event.kind not in hidden and event.type != "Ping"]
+    return trace.with_events([event for event in kept if "." not in event.src + event.dst])
+
+
+# The conditions that the properties combine. Each yields the time, rule and description of its violations.
+
+UNIQUE_VALUE = re.compile(r"\[\d+\]")  # No two requests of a trial write the same value of this form.
+SEARCH_BUDGET = Budget(steps=20_000)
+Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, Rule, str]]]
+
+
+def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> CheckResult:
+    """Check some conditions, and report their earliest violation.
+
+    They hold only in a run that shows a working store, so doing nothing earns nothing.
+    """
+    found, backups = exchanges(run), run.settings["BACKUPS"]
+    if violations := [violation for condition in conditions for violation in condition(run, found)]:
+        _, rule, headline = min(violations, key=itemgetter(0))
+        requirement = rule.requirement(backups)
+        return broken(headline, rule=requirement)
+    if is_linearizable:
+        result: CheckResult = linearizable(_operations(found), Strings(), SEARCH_BUDGET)
+        if result.verdict is not Verdict.HOLDS:
+            return LINEARIZABLE.requirement(backups).applied_to(result)
+    answered = [(exchange.request, exchange.answers[0]) for exchange in found if exchange.answers]
+    for write, written in answered:
+        for read, answer in answered if UNIQUE_VALUE.fullmatch(write.value) else ():
+            if read.op == "get" and read.key == write.key and write.value in answer.value:
+                newcomer = answer.server != written.server and answer.server != "n4"  # n4 is the first backup.
+                if {"never": True, "first": answer.server != written.server, "always": newcomer}[backups]:
+                    return holds()
+    where = {"never": "", "first": " after a failover", "always": " from a backup that joined later"}[backups]
+    return inconclusive(f"No acknowledged write was ever read back{where}.")
+
+
+def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+    """Find writes that took effect twice, or whose retry got a different reply."""
+    for exchange in found:
+        answers = [*exchange.answers, *exchange.late_answers]
+        for answer in answers:
+            if len(parts := UNIQUE_VALUE.findall(answer.value)) > len(set(parts)):
+                yield (
+                    answer.at,
+                    EXECUTES_ONCE,
+                    f"{answer.server} answered {exchange}, with {answer.value!r}, so a write was executed twice.",
+                )
+            if exchange.request.op != "get" and answer.value != (first := answers[0]).value:
+                yield (
+                    answer.at,
+                    SAME_REPLY,
+                    f"{first.server} answered {exchange}, with {first.value!r}, "
+                    f"but {answer.server} answered a copy of that request with {answer.value!r}.",
+                )
+
+
+def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+    """Find acknowledged writes that a later request did not see, although no put can have replaced them."""
+    for write in found:
+        if write.answers and UNIQUE_VALUE.fullmatch(write.request.value):
+            others = [other for other in found if other is not write and other.request.key == write.request.key]
+            puts = [put for put in others if put.request.op == "put"]
+            rivals = [put.began for put in puts if not put.answers or put.answers[0].at >= write.began]
+            acknowledged, replaced_at = write.answers[0], min(rivals, default=inf)
+            for later in others:
+                for answer in later.answers if later.began > acknowledged.at else ():
+                    if answer.at < replaced_at and write.request.value not in answer.value:
+                        yield (
+                            answer.at,
+                            KEEPS_WRITES,
+                            f"{acknowledged.server} acknowledged {write}. "
+                            f"Later, {answer.server} answered {later}, with {answer.value!r}.",
+                        )
+
+
+def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+    """Find replies from a server that knew it was not the primary, or whose successor had already taken over."""
+    for exchange in found:
+        for server, at, _value, view in exchange.answers:
+            if view and view.primary != server:
+                yield (
+                    at,
+                    PRIMARY_ONLY,
+                    f"{server} answered {exchange}, although it was in view {view.number} and not the primary. "
+                    "Only the primary may reply.",
+                )
+            elif view and view.number < exchange.successor.number and exchange.successor.primary != server:
+                yield (
+                    at,
+                    NO_DEPOSED_PRIMARY,
+                    f"{server}, the deposed primary of view {view.number}, answered {exchange}, which began after "
+                    f"{exchange.successor.primary} had taken over in view {exchange.successor.number}.",
+                )
+
+
+def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+    """Find calls of the audit that waited too long, although there were no faults and the view did not change."""
+    changes = [event for event in run.trace if event.kind == "log" and event.node == VIEW_SERVICE]
+    if changes and changes[-1].detail == DATA_LOST:
+        return
+    for call in run.history:
+        if call.client == AUDITOR and call.ended is not None:
+            times = [call.began, *(event.at for event in changes if call.began < event.at < call.ended), call.ended]
+            for begin, end in pairwise(times):
+                if end - begin <= DEADLINE * PERIOD:
+                    continue
+                view = next((event.detail for event in reversed(changes) if event.at <= begin), None)
+                context = f"within {DEADLINE} periods, although all faults had ended ({view})"
+                if view is None:
+                    yield (
+                        end,
+                        SENDS_HEARTBEATS,
+                        "The view service received no heartbeats. Does your start method call super().start()?",
+                    )
+                elif isinstance(call.request, Suspect):
+                    yield end, BECOMES_READY, f"The backup did not call ready() {context}."
+                elif isinstance(call.request, Perform):
+                    yield end, ANSWERS_REQUESTS, f"No server answered a new {call.request.op} request {context}."
+                elif isinstance(call.request, Repeat):
+                    yield (
+                        end,
+                        ANSWERS_RETRIES,
+                        f"No server answered the retry of a request that had already been executed {context}.",
+                    )
+
+
+class Strings(Model):
+    """The sequential specification of the store. Each key is checked separately."""
+
+    initial = ""
+
+    def step(self, state: str, request: Request, reply: object) -> object:
+        after = {"get": state, "put": request.value, "append": state + request.value}[request.op]
+        return after if reply == after else REFUSED
+
+    def key(self, request: Request) -> str:
+        return request.key
+
+    def label(self, operation: Operation) -> str:
+        request = operation.request
+        return f"{request.op} {request.value}".strip() + (f": {operation.reply!r}" * (operation.outcome == "ok"))
+
+
+def _operations(found: Sequence[Exchange]) -> Iterator[Operation]:
+    """Yield the history of the clients, in which an operation ends when a server sends the reply."""
+    for exchange in found:
+        request, began, client = exchange.request, exchange.began, exchange.request.client
+        distinct = {answer.value: answer for answer in reversed(exchange.answers)}  # A get may be executed again.
+        for answer in distinct.values():
+            name = client if answer is exchange.answers[0] else f"{client} (request {request.seq}, {answer.at:.4f} s)"
+            yield Operation(name, answer.server, request, began, answer.at, "ok", answer.value)
+        if distinct or request.op == "get":
+            continue
+        name = f"{client} (request {request.seq})"
+        if not UNIQUE_VALUE.fullmatch(request.value):
+            yield Operation(name, "", request, began, None, "open")
+            continue
+        # The search is exponential in the number of unknown outcomes, but a later reply reveals this one if it matters.
+        seen = [answer for other in found for answer in other.answers if request.value in answer.value]
+        if seen and (first := min(seen, key=lambda answer: answer.at)).at >= began:
+            result = first.value.partition(request.value)[0] + request.value
+            yield Operation(name, first.server, request, began, first.at, "ok", result)
+
+
+# The situations that the aimed stages are meant to reach.
+
+
+def _has_overtaken_write(run: Run) -> bool:
+    received = defaultdict[tuple[str, str], set[int]](set)  # The request numbers, by server and client.
+    for event in run.trace:
+        if event.kind == "deliver" and event.type == "Request" and event.src == GATEWAY:
+            seq = event.body["seq"]
+            earlier = received[event.dst, event.body["client"]]
+            is_overtaken = seq not in earlier and seq < max(earlier, default=0)
+            if is_overtaken and event.body["op"] != "get":
+                return True
+            earlier.add(seq)
+    return False
+
+
+OVERTAKEN_WRITE = Aim("a write first reached a server after a later request from the same client", _has_overtaken_write)

@@ -1,1 +1,0 @@
-"""The nodes that surround the servers of lab09."""

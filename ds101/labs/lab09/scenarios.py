@@ -1,0 +1,264 @@
+"""The operations, value domains and permitted faults of each task."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import combinations, count
+from random import Random
+
+from ds101.history import Call
+from ds101.labs.lab09.given import VIEW_SERVICE, Server
+from ds101.labs.lab09.harness import ATTEMPTS, AUDIT_ATTEMPTS, AUDITOR, GATEWAY, Perform, Redeliver, Repeat, Suspect
+from ds101.model.messages import Message
+from ds101.trials import System, Turn
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.fault_types import CRASH, CRASH_LOOP, LOSS, PARTITIONS, PAUSE, UNRELIABLE_LINKS
+from ds101.trials.planning import calls_of
+from ds101.trials.scales import log_uniform, repeating_values, similar_strings
+from ds101.trials.system import node_names
+from ds101.trials.trial import TimedCall
+
+PERIOD = Server.PERIOD
+DEADLINE = 10  # The number of periods in which a request must be answered, and a backup must become ready.
+
+MANY_KEYS_CHANCE = 0.5  # With many keys, a write is often the only one to its key, so nothing overwrites it.
+SECOND_REPEAT_CHANCE = 0.3  # The auditor retries its last read, as if the reply had been lost.
+# The faults of `view_changes`:
+STALE_CHANCE = 0.7  # The links among the servers, or those to the gateway, redeliver old messages.
+FINAL_PARTITION_CHANCE = 0.15  # The view stays the same during this outage, so only retransmission can end it.
+QUICK_RESTART_CHANCE = 0.3  # One server is down for a fraction of a period.
+
+
+def _audit(random: Random, backups: str, keys: Sequence[str]) -> list[Call]:
+    """Return calls that use the final primary, and then force a failover to examine its backup too."""
+    # No request comes between two failovers, so the servers must start that state transfer by themselves.
+    failovers = {"never": 0, "first": 1, "always": random.choice((1, 1, 2))}[backups]
+    requests: list[Message] = [Repeat(), Redeliver()]
+    requests += [Perform("get", key) for key in keys]
+    if random.random() < SECOND_REPEAT_CHANCE:
+        requests.append(Repeat())
+
+    timeout = AUDIT_ATTEMPTS * PERIOD
+    calls = [Call(GATEWAY, Perform("append", keys[0], "[0]"), timeout)]
+    calls += [Call(VIEW_SERVICE, Suspect("primary"), timeout)] * failovers
+    calls += [Call(GATEWAY, request, timeout) for request in requests]
+    return calls
+
+
+def _store(random: Random, backups: str, servers: int) -> System:
+    """Return a system without faults."""
+    nodes = node_names(2 + servers)
+    keys = similar_strings(random, 3)
+    if random.random() < MANY_KEYS_CHANCE:
+        keys += [f"key{number}" for number in range(8)]
+    repeated_value_chance = random.choice((0.0, 0.0, 0.3))
+    numbers = count(1)
+
+    def write(op: str) -> Perform:
+        is_repeated = random.random() < repeated_value_chance
+        value = random.choice(("", "x", "x")) if is_repeated else f"[{next(numbers)}]"
+        return Perform(op, random.choice(keys), value)
+
+    return System(
+        nodes=nodes,
+        unit=PERIOD,
+        settings={"SERVERS": tuple(nodes[2:]), "BACKUPS": backups},
+        operations=[
+            lambda _: write("append"),
+            lambda _: Perform("get", random.choice(keys)),
+            lambda _: [write("append"), write("append"), Perform("get", random.choice(keys))],
+            lambda _: write(random.choice(("put", "append"))),
+            lambda _: Redeliver(),
+        ],
+        servers=[GATEWAY],
+        timeout=random.choice((1.5, ATTEMPTS, ATTEMPTS)) * PERIOD,
+        max_clients=12,
+        max_operations=30,
+        max_faults=4,
+        max_outage=40,
+        settle=6 * PERIOD,
+        audit={AUDITOR: _audit(random, backups, keys)},
+        latency=(0.0002, 0.0006),
+    )
+
+
+def single_server(random: Random) -> System:
+    """A primary without a backup, sometimes next to an idle server, on an unreliable network."""
+    system = _store(random, "never", random.choice((1, 2)))
+    return replace(system, faults=(*UNRELIABLE_LINKS, *PARTITIONS), max_operations=60)
+
+
+def repeated_values(random: Random, backups: str) -> System:
+    """Clients that put the same few values to one key. A put that changes nothing must still be deduplicated."""
+    system = _store(random, backups, 1 if backups == "never" else 2)
+    key = similar_strings(random)[0]
+    next_value = repeating_values(random)
+
+    def put(_: Turn) -> Perform:
+        return Perform("put", key, next_value(key))
+
+    return replace(
+        system,
+        operations=[
+            put,
+            lambda turn: [put(turn)] * 2,
+            lambda _: [Redeliver(), Perform("get", key)],
+        ],
+        max_clients=4,
+        max_operations=20,
+        faults=UNRELIABLE_LINKS,
+        max_faults=1,
+        max_outage=4,
+        audit={AUDITOR: _audit(random, backups, [key])},
+    )
+
+
+def _replicated(random: Random, backups: str) -> System:
+    sizes = (2, 2, 2, 3) if backups == "first" else (2, 2, 3, 3, 3, 3, 3, 4)
+    return _store(random, backups, random.choice(sizes))
+
+
+def _suspicion(random: Random, at: float = 0.0) -> Call:
+    role = random.choice(("primary", "primary", "backup"))
+    return TimedCall(VIEW_SERVICE, Suspect(role), PERIOD / 10, at=at)
+
+
+def failures(random: Random, backups: str) -> System:
+    """Replicated servers with every type of fault that the system model permits."""
+    system = _replicated(random, backups)
+    servers = system.names[2:]
+    on_servers = [kind.among(*servers) for kind in (CRASH, CRASH_LOOP, PAUSE, *PARTITIONS)]
+    return replace(
+        system,
+        operations=[*system.operations, lambda _: _suspicion(random)],
+        faults=(*on_servers, *PARTITIONS, *UNRELIABLE_LINKS),
+        crashable=servers,
+    )
+
+
+def _bad_network(random: Random, servers: Sequence[str], end: float) -> list[FaultEvent]:
+    """Draw link faults that last until `end`, and sometimes a partition or a crash."""
+    faults: list[FaultEvent] = []
+    server_links = list(combinations(servers, 2))
+    gateway_links = [(GATEWAY, server) for server in servers]
+    for pairs in (server_links, gateway_links):
+        jitter = random.choice((0.05, 0.3, 1, 2)) * PERIOD
+        link = {
+            "jitter": jitter,
+            "loss": random.choice((0.0, 0.2, 0.4, 0.5)),
+            "reorder": 0.5,
+            "duplicate": random.choice((0.0, 0.4)),
+        }
+        is_stale = random.random() < STALE_CHANCE
+        for pair in pairs:
+            if GATEWAY not in pair or jitter < PERIOD:
+                faults += begin_and_end(0.0, end, "one link", *pair, *link.items(), number=len(faults))
+            if is_stale:
+                faults += begin_and_end(0.0, end, "stale", *pair, ("stale", 1.0), number=len(faults))
+    if random.random() < FINAL_PARTITION_CHANCE:
+        outage = log_uniform(random, 5, 50) * PERIOD
+        faults += begin_and_end(0.8 * end, end + outage, "partition", servers[:1], servers[1:], number=len(faults))
+    if random.random() < QUICK_RESTART_CHANCE:
+        at = random.uniform(PERIOD, end)
+        faults += begin_and_end(at, at + PERIOD / 5, "crash", random.choice(servers), number=len(faults))
+    return faults
+
+
+def view_changes(random: Random, backups: str) -> System:
+    """Busy clients and frequent false suspicions on bad links, so that many messages outlast their view."""
+    system = _replicated(random, backups)
+    # An old message is most confusing when a server returns to a role, which takes several changes of view.
+    periods = (4, 10) if backups == "first" else (8, 28)
+    end = log_uniform(random, *periods) * PERIOD
+    faults = _bad_network(random, system.names[2:], end)
+
+    def times(number: int) -> list[float]:
+        return sorted(round(random.uniform(0, end), 6) for _ in range(number))
+
+    def first_call(client: str, at: float) -> Call:
+        operation = random.choice(system.operations[:-1])  # The last operation is `Redeliver`.
+        calls = calls_of(operation, Turn(client, GATEWAY, 0, ()), system, at)
+        return calls[0]
+
+    clients = ("ada", "bob", "eve", "joe")[: random.randint(2, 4)]
+    calls_per_client = round(end / PERIOD / 2)
+    workload: dict[str, list[Call]] = {}
+    for client in clients:
+        workload[client] = [first_call(client, at) for at in times(calls_per_client)]
+    if backups == "first":
+        changes = random.choice((0, 1, 1))
+    else:
+        periods_per_change = random.choice((2, 3, 6))
+        changes = round(end / PERIOD / periods_per_change)
+    workload["operator"] = [_suspicion(random, at) for at in times(changes)]
+    return replace(system, operations=(), fixed_workload=workload, fixed_faults=faults)
+
+
+def late_requests(random: Random, backups: str) -> System:
+    """Impatient clients behind slow links, whose abandoned requests arrive after later ones, or in a later view.
+
+    The primary and the backup must make the same decision about each such request, which requires equal deduplication
+    tables. The audit appends to every key before the failover, so that a write that only one of them executed cannot
+    pass for one that took effect late.
+    """
+    system = _store(random, backups, 2 if backups == "first" else random.choice((2, 3)))
+    keys = similar_strings(random, 3)
+    numbers = count(1)
+    ops = ("append",) * 3 + ("get",) * random.choice((2, 4)) + ("put",) * random.choice((0, 0, 1))
+    end = random.uniform(2, 5) * PERIOD
+
+    def call(op: str, key: str, timeout: float, at: float = 0.0) -> Call:
+        value = "" if op == "get" else f"[{next(numbers)}]"
+        return TimedCall(GATEWAY, Perform(op, key, value), timeout, at=round(at, 6))
+
+    workload: dict[str, list[Call]] = {}
+    for number in range(1, random.randint(5, system.max_clients) + 1):
+        at = random.uniform(PERIOD, end)
+        length = random.choice((2, 2, 3))
+        workload[f"c{number}"] = [
+            call(op, random.choice(keys), PERIOD / 10, at) for op in random.choices(ops, k=length)
+        ]
+    if backups == "always":
+        times = sorted(round(end + random.uniform(0, 3) * PERIOD, 6) for _ in range(random.choice((1, 1, 2))))
+        workload["operator"] = [_suspicion(random, at) for at in times]
+
+    link = {"jitter": log_uniform(random, 0.5, 3) * PERIOD, "reorder": 0.6, "loss": random.choice((0.0, 0.3, 0.5))}
+    faults: list[FaultEvent] = []
+    for server in system.names[2:]:
+        faults += begin_and_end(0.0, end + PERIOD, "one link", GATEWAY, server, *link.items(), number=len(faults))
+
+    timeout = AUDIT_ATTEMPTS * PERIOD
+    redeliveries = [Call(GATEWAY, Redeliver(), timeout)] * 5  # Each one sends only a few of the old requests.
+    audit = [
+        *redeliveries,
+        *(call("append", key, timeout) for key in keys),
+        Call(VIEW_SERVICE, Suspect("primary"), timeout),
+        Call(GATEWAY, Repeat(), timeout),
+        *redeliveries,
+        *(call("get", key, timeout) for key in keys),
+    ]
+    return replace(system, operations=(), fixed_workload=workload, fixed_faults=faults, audit={AUDITOR: audit})
+
+
+def for_processes(random: Random, backups: str) -> System:
+    """About a second of real time, in which the first primary is killed if it has a backup."""
+    servers = {"never": 1, "first": 2, "always": 3}[backups]
+    system = _store(random, backups, servers)
+    key = system.audit[AUDITOR][0].request.key
+    writes = [Call(GATEWAY, Perform("append", key, f"[{number}]"), 1.0) for number in (101, 102)]
+    crash: list[FaultEvent] = []
+    if backups != "never":
+        crash += begin_and_end(6 * PERIOD, 8 * PERIOD, "crash", "n3")
+    return replace(
+        system,
+        operations=system.operations[:2],
+        fixed_workload={"joe": writes},
+        faults=(LOSS.between((GATEWAY, "n3")),),
+        fixed_faults=crash,
+        max_clients=3,
+        max_operations=10,
+        max_outage=3,
+        settle=2 * PERIOD,
+    )

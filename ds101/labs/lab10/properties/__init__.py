@@ -1,1 +1,0 @@
-"""The graded properties of lab10, with one module for each task."""

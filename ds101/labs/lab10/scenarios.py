@@ -1,0 +1,451 @@
+"""The systems from which the trials of lab10 are generated."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import combinations, permutations
+from random import Random
+from string import ascii_lowercase
+
+from ds101.history import Call
+from ds101.labs.lab10.given import AS_READ, DEADLINE, PERIOD, Get, Put, Read, Write
+from ds101.trials import FullTrials, System, Trial, Turn
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.fault_types import CRASH, CRASHES, PARTITION, PARTITIONS, UNRELIABLE_LINKS
+from ds101.trials.fault_types import STALE_MESSAGES_WITHOUT_LOSS as REDELIVERY
+from ds101.trials.scales import repeating_values, similar_strings
+from ds101.trials.system import node_names
+from ds101.trials.trial import TimedCall
+from ds101.world.faults import ANY_NODE
+
+# The operations, value domains and permitted faults of each store.
+
+AUDITOR = "audit"  # The client that reads every node at the end. Earlier replay lines contain this name.
+CLIENT_TIMEOUT = DEADLINE + 0.3
+CONVERGENCE_TIME = 10 * PERIOD
+MAX_DELAY = DEADLINE / 8  # Majority availability counts only the peers whose messages are at most this slow.
+
+SKEW_CHANCE = 0.2  # One node's clock is a minute ahead.
+SIMILAR_VALUES_CHANCE = 0.7  # The first values resemble each other. Otherwise, they are "" and "0".
+
+# The consistent store:
+TWO_SITES_CHANCE = 0.65  # The slow links are those between two groups of nodes. Otherwise, they are scattered.
+SLOW_LINK_CHANCE = 0.5  # If they are scattered, each direction of each link is slow with this probability.
+EXTRA_FAULT_CHANCE = 0.2  # Each further link fault applies to the whole of an uneven network.
+REPEATED_VALUES_CHANCE = 0.15  # All writes of a trial use the same one or two values.
+UNEVEN_CONTENTION_CHANCE = 0.3  # Contending clients get an uneven network instead of one that only reorders messages.
+READ_AT_WRITER_CHANCE = 0.5  # A sequential client first reads at the node at which it has just written.
+
+# Shifting majorities:
+HOP = 0.005  # The message delay, in seconds.
+ROUND = 0.2  # The duration of a round, in seconds.
+DISORDER_CHANCE = 0.25  # The links reorder messages. Independently, they duplicate them with the same probability.
+STALE_CHANCE = 0.5  # The links redeliver old messages.
+INTERRUPTED_WRITE_CHANCE = 0.4  # A write is in phase 2 when the round ends.
+SAME_COORDINATOR_CHANCE = 0.7  # A client of the next round calls the node whose write was interrupted.
+
+# The available store:
+MANY_KEYS_CHANCE = 0.04  # A cluster of three nodes has twelve keys.
+LATE_SILENCE_CHANCE = 0.7  # A trial with a long outage has no requests in its second half.
+
+
+def _cluster(random: Random, n: int, keys: Sequence[str], read: Callable[[str], Read | Get]) -> System:
+    """Return the system model that both stores share."""
+    nodes = node_names(n)
+    skew = FaultEvent(0.0, "skew", (random.choice(nodes), ("offset", 60.0)))
+    is_skewed = random.random() < SKEW_CHANCE
+    return System(
+        nodes=n,
+        unit=PERIOD,
+        timeout=CLIENT_TIMEOUT,
+        faults=(*CRASHES, *PARTITIONS, PARTITION, *UNRELIABLE_LINKS, REDELIVERY),
+        max_faults=8,
+        crashable=nodes,
+        fixed_faults=[skew] if is_skewed else [],
+        audit={AUDITOR: [Call(node, read(key), CLIENT_TIMEOUT) for key in keys for node in nodes]},
+    )
+
+
+def _value(random: Random, suffix: str) -> str:
+    """Return a value with a random first letter, so that the alphabetical order is not the order of the writes."""
+    return f"{random.choice(ascii_lowercase)}-{suffix}"
+
+
+def _unique_values(random: Random) -> Callable[[Turn, int], str]:
+    """Return a function that gives each write of each turn a different value. The first few are boundary values."""
+    first_values = ["", "0"]
+    if random.random() < SIMILAR_VALUES_CHANCE:
+        first_values = similar_strings(random)
+    boundary = dict(enumerate(first_values, start=1))
+
+    def value(turn: Turn, index: int) -> str:
+        if turn.number in boundary and index == 0:
+            return boundary[turn.number]
+        return _value(random, f"{turn.number}.{index}")
+
+    return value
+
+
+def _permanent(links: Iterable[tuple[str, str, Mapping[str, float]]]) -> list[FaultEvent]:
+    """Return link faults that last for a whole trial."""
+    return [FaultEvent(0.0, "one link", (a, b, *faults.items()), number) for number, (a, b, faults) in enumerate(links)]
+
+
+def _uneven_network(random: Random, nodes: Sequence[str]) -> list[FaultEvent]:
+    """Draw slow or lossy links, either between two sites or between random nodes.
+
+    In a uniform network, every write reaches all replicas at almost the same time, which hides most quorum bugs.
+    """
+    delay = MAX_DELAY * random.choice((0.2, 0.9, 0.9, 1.8))
+    if random.random() < TWO_SITES_CHANCE:
+        remote = random.sample(nodes, len(nodes) // 2)
+        faults = {"delay": delay, "loss": random.choice((0.0, 0.3, 0.5))}
+        links = [(a, b, faults) for a in remote for b in nodes if b not in remote]
+    else:
+        faults = {"delay": delay, "one_way": True}
+        links = [(a, b, faults) for a, b in permutations(nodes, 2) if random.random() < SLOW_LINK_CHANCE]
+    for extra in ({"reorder": 0.9}, {"loss": 0.2}, {"duplicate": 0.6}, {"duplicate": 1.0}):
+        if random.random() < EXTRA_FAULT_CHANCE:
+            links.append((ANY_NODE, ANY_NODE, extra))
+    return _permanent(links)
+
+
+def registers(random: Random, n: int = 0) -> System:
+    """Clients that read and write a few keys of the consistent store, often at several nodes in quick succession."""
+    nodes = node_names(n or random.choice((3, 4, 5, 5)))
+    keys = similar_strings(random, random.choice((1, 1, 3)))
+    value = _unique_values(random)
+    repeated = []
+    if random.random() < REPEATED_VALUES_CHANCE:
+        repeated = similar_strings(random, 2)
+
+    def write(turn: Turn, key: str) -> Write:
+        if repeated:
+            return Write(key, random.choice(repeated))
+        return Write(key, value(turn, 0))
+
+    def reads(key: str) -> list[Call]:
+        readers = random.sample(nodes, random.randint(1, len(nodes)))
+        return [Call(node, Read(key)) for node in readers]
+
+    def write_and_read(turn: Turn, key: str) -> list[Write | Call]:
+        return [write(turn, key), *reads(key)]
+
+    system = _cluster(random, len(nodes), keys, Read)
+    return replace(
+        system,
+        operations=[
+            lambda turn: write_and_read(turn, random.choice(keys)),
+            lambda turn: write(turn, random.choice(keys)),
+            lambda _: reads(random.choice(keys)),
+            lambda _: Read(random.choice(keys)),
+        ],
+        max_clients=random.choice((2, 4, 16)),
+        max_operations=40,
+        max_outage=100,
+        fixed_faults=[*system.fixed_faults, *_uneven_network(random, nodes)],
+        settle=PERIOD,
+    )
+
+
+def small_registers(random: Random) -> System:
+    """Three nodes and a few operations, which are cheap enough to repeat for every crash site."""
+    return replace(registers(random, 3), max_operations=6, faults=(CRASH,), max_faults=1, max_outage=5)
+
+
+def contended_register(random: Random) -> System:
+    """Rounds in which several clients write one key at the same instant, often at one node, and then read it."""
+    system = registers(random, random.choice((3, 3, 5)))
+    key = system.audit[AUDITOR][0].request.key
+    nodes = system.names
+    writers = random.randint(2, 3)
+    workload: dict[str, list[Call]] = {f"w{number}": [] for number in range(1, writers + 1)}
+    for number in range(random.randint(2, 6)):
+        servers = random.sample(nodes, random.choice((1, 1, 2)))
+        for client, calls in workload.items():
+            write = Write(key, _value(random, f"{client}.{number}"))
+            calls.append(TimedCall(random.choice(servers), write, CLIENT_TIMEOUT, at=number * 2 * DEADLINE))
+            calls += [Call(node, Read(key), CLIENT_TIMEOUT) for node in random.sample(nodes, 2)]
+    if random.random() < UNEVEN_CONTENTION_CHANCE:
+        network = system.fixed_faults
+    else:
+        network = _permanent([(ANY_NODE, ANY_NODE, {"reorder": 0.9})])
+    return replace(system, operations=(), faults=(), crashable=(), fixed_workload=workload, fixed_faults=network)
+
+
+def sequential_register(random: Random) -> System:
+    """One client that follows each write with reads, so that no other client's write-back hides a stale replica."""
+    system = registers(random, random.choice((3, 4, 5, 5, 5)))
+    key = system.audit[AUDITOR][0].request.key
+    calls = []
+    for number in range(random.randint(3, 12)):
+        writer = random.choice(system.names)
+        calls.append(Call(writer, Write(key, _value(random, str(number))), CLIENT_TIMEOUT))
+        readers = []
+        if random.random() < READ_AT_WRITER_CHANCE:
+            readers.append(writer)
+        readers += random.sample(system.names, 2)
+        calls += [Call(node, Read(key), CLIENT_TIMEOUT) for node in readers]
+    return replace(
+        system,
+        operations=(),
+        max_faults=3,
+        max_outage=10,
+        crashable=(),
+        fixed_workload={"ada": calls},
+        audit={},
+    )
+
+
+def _even_network(random: Random) -> list[FaultEvent]:
+    """Draw faults that affect all links equally, including a delay of one `HOP`."""
+    links = [{"delay": HOP}]
+    for extra in ({"reorder": 0.5}, {"duplicate": 0.5}):
+        if random.random() < DISORDER_CHANCE:
+            links.append(extra)
+    faults = _permanent((ANY_NODE, ANY_NODE, link) for link in links)
+    if random.random() < STALE_CHANCE:
+        # The rate of redelivery decays during a run, so a value above 1 keeps it high for longer.
+        faults.append(FaultEvent(0.0, "stale", (ANY_NODE, ANY_NODE, ("stale", 3.0)), len(faults)))
+    return faults
+
+
+def shifting_majorities(random: Random) -> System:
+    """Rounds in which only a bare majority is connected, so that the outcome often depends on a single replica.
+
+    Between rounds, nodes may restart, and the next partition may interrupt a write.
+    """
+    nodes = node_names(random.choice((3, 3, 3, 3, 4, 5)))
+    key = similar_strings(random)[0]
+    faults = _even_network(random)
+    restart_chance = random.choice((0.0, 0.4, 0.8))
+    write_chance = random.choice((0.05, 0.3, 0.5))
+    workload = defaultdict[str, list[Call]](list)
+    interrupted = ""  # The node, if any, whose write was in progress when the previous round ended.
+
+    def call(client: str, node: str, at: float, *, is_write: bool) -> None:
+        request: Read | Write = Read(key)
+        if is_write:
+            request = Write(key, _value(random, f"{client}.{len(workload[client])}"))
+        workload[client].append(TimedCall(node, request, CLIENT_TIMEOUT, at=round(at, 6)))
+
+    for number in range(random.randint(4, 10)):
+        begin = round(number * ROUND, 6)
+        end = round((number + 1) * ROUND, 6)
+        majority = sorted(random.sample(nodes, len(nodes) // 2 + 1))
+        minority = [node for node in nodes if node not in majority]
+        faults += begin_and_end(begin, end, "partition", majority, minority, number=len(faults))
+        for node in nodes:
+            if random.random() < restart_chance:
+                faults += begin_and_end(end + HOP, end + 2 * HOP, "crash", node, number=len(faults))
+        for client in random.choices(("ada", "bob"), k=random.choice((1, 1, 2, 3))):
+            if interrupted in majority and random.random() < SAME_COORDINATOR_CHANCE:
+                server = interrupted
+            else:
+                server = random.choice(majority)
+            at = begin + random.uniform(3, 7) * HOP
+            call(client, server, at, is_write=random.random() < write_chance)
+        interrupted = ""
+        if random.random() < INTERRUPTED_WRITE_CHANCE:
+            interrupted = random.choice(majority)
+            at = end - random.uniform(2.6, 3.8) * HOP
+            call(f"w{number}", interrupted, at, is_write=True)
+    return System(nodes=len(nodes), unit=PERIOD, fixed_workload=workload, fixed_faults=faults)
+
+
+def shopping_lists(random: Random, n: int = 0, max_keys: int = 3) -> System:
+    """Clients of the available store that write without reading, or replace what they have read at any node."""
+    nodes = node_names(n or random.choice((3, 3, 3, 3, 3, 4, 5)))
+    keys = similar_strings(random, random.randint(1, max_keys))
+    value = _unique_values(random)
+    is_small = len(nodes) == 3  # The cost of anti-entropy grows with the square of the cluster size.
+    if is_small and max_keys > 1 and random.random() < MANY_KEYS_CHANCE:
+        keys = [f"k{number}" for number in range(1, 13)]
+    has_many_keys = len(keys) > 10
+
+    def put(turn: Turn, key: str, index: int = 0, *, blind: bool = False) -> Put:
+        return Put(key, value(turn, index), {} if blind else AS_READ)
+
+    def blind_write(turn: Turn) -> Put:
+        return put(turn, random.choice(keys), blind=True)
+
+    def update(turn: Turn) -> list[Get | Put]:
+        key = random.choice(keys)
+        return [Get(key), put(turn, key)]
+
+    def update_elsewhere(turn: Turn) -> list[Get | Call]:
+        key = random.choice(keys)
+        return [Get(key), Call(random.choice(nodes), put(turn, key))]
+
+    def write_and_update_elsewhere(turn: Turn) -> list[Put | Get | Call]:
+        key = random.choice(keys)
+        return [put(turn, key, 1), Get(key), Call(random.choice(nodes), put(turn, key))]
+
+    def burst(turn: Turn) -> list[Put]:
+        """Write often enough to give a counter two digits, or to use every key."""
+        count = len(keys) if has_many_keys else random.choice((2, 2, 3, 11))
+        targets = keys if len(keys) == count else [random.choice(keys)] * count
+        return [put(turn, key, index) for index, key in enumerate(targets)]
+
+    return replace(
+        _cluster(random, len(nodes), keys, Get),
+        operations=[
+            burst if has_many_keys else blind_write,
+            update,
+            update_elsewhere,
+            write_and_update_elsewhere,
+            lambda turn: put(turn, random.choice(keys)),  # The client's last read may be long ago.
+            lambda _: Get(random.choice(keys)),
+            burst,
+        ],
+        max_clients=8,
+        max_operations=30,
+        max_faults=5,
+        max_outage=100 if is_small and len(keys) < 3 else 20,
+        settle=CONVERGENCE_TIME + PERIOD / 2,
+    )
+
+
+def long_outage_trials(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials with three nodes, one key, and a partition or a crash that lasts for up to 300 periods.
+
+    Most have no requests in their second half, because a late write can restart anti-entropy that had stopped.
+    """
+
+    def system(random: Random) -> System:
+        fault = random.choice((PARTITION, PARTITION, CRASH))
+        outage = random.choice((70, 120, 300))
+        return replace(shopping_lists(random, 3, max_keys=1), faults=(fault,), max_operations=10, max_outage=outage)
+
+    for trial in FullTrials(system, 8)(random, size):
+        end = trial.seconds
+        if random.random() < LATE_SILENCE_CHANCE:
+            end /= 2
+        workload = []
+        for name, calls in trial.workload:
+            early = tuple(call for call in calls if getattr(call, "at", 0.0) <= end)
+            workload.append((name, early))
+        yield trial.with_workload(tuple(workload))
+
+
+def for_processes(system: System) -> System:
+    """Scale a system down to a few seconds of real time, with some extra time for a slow restart."""
+    return replace(
+        system,
+        faults=(CRASH, PARTITION),
+        fixed_faults=(),
+        max_clients=3,
+        max_operations=9,
+        max_outage=6,
+        settle=system.settle + 3 * PERIOD,
+    )
+
+
+# Trials in which the writes repeat a few values, so that replicas hold equal values with different tags.
+
+# An interrupted write has time for only one message over a link with this delay. Its round therefore ends in phase 2,
+# even if the store waits for a timer before it sends its messages.
+SLOW_HOP = 12 * HOP
+
+INTERRUPTED_REPEAT_CHANCE = 0.9  # A further write is in phase 2 when a round of writes ends.
+RESTART_CHANCE = 0.8  # Its node then restarts. Otherwise, a store that retransmits would soon complete the write.
+RETRY_CHANCE = 0.25  # The first of the other majorities receives the latest write again, instead of a read.
+
+
+def audited_writes(random: Random) -> System:
+    """Rounds of writes through one bare majority, each followed by reads through two others.
+
+    A stale read shows only until its value is written again, so a round has few writes. Each majority of three nodes
+    has just one node in common with the next, which makes that size the most productive.
+    """
+    nodes = node_names(random.choices((3, 4, 5), weights=(10, 1, 1))[0])
+    majorities = list(combinations(nodes, len(nodes) // 2 + 1))
+    key = similar_strings(random)[0]
+    next_value = repeating_values(random)
+    faults = [FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("delay", HOP)))]
+    workload = defaultdict[str, list[Call]](list)
+    end = 0.0  # The end of the latest round.
+
+    def connect(majority: Sequence[str], seconds: float = ROUND) -> float:
+        """Add a round in which only this majority is connected, and return the time at which it begins."""
+        nonlocal end
+        begin, end = end, round(end + seconds, 6)
+        minority = [node for node in nodes if node not in majority]
+        faults.extend(begin_and_end(begin, end, "partition", list(majority), minority, number=len(faults)))
+        return begin
+
+    def call(client: str, node: str, request: Read | Write, at: float) -> None:
+        workload[client].append(TimedCall(node, request, CLIENT_TIMEOUT, at=round(at, 6)))
+
+    def interrupt(client: str, node: str, write: Write) -> None:
+        begin = round(end - 2 * SLOW_HOP, 6)
+        call(client, node, write, begin)
+        slow_link = node, ANY_NODE, ("delay", SLOW_HOP), ("one_way", True)
+        faults.extend(begin_and_end(begin, end, "one link", *slow_link, number=len(faults)))
+        if random.random() < RESTART_CHANCE:
+            crash, restart = round(end - HOP, 6), round(end + HOP, 6)
+            faults.extend(begin_and_end(crash, restart, "crash", node, number=len(faults)))
+
+    for number in range(random.randint(3, 6)):
+        writers, second, third = random.sample(majorities, 3)
+        begin = connect(writers, ROUND + SLOW_HOP)
+        for client in random.choice((["ada"], ["ada"], ["ada"], ["ada", "ada"], ["ada", "bob"])):
+            write = Write(key, next_value(key))
+            call(client, random.choice(writers), write, begin + 3 * HOP)
+        if random.random() < INTERRUPTED_REPEAT_CHANCE:
+            write = Write(key, next_value(key))
+            interrupt(f"w{number}", random.choice(writers), write)
+        request = write if random.random() < RETRY_CHANCE else Read(key)
+        call("ada", random.choice(second), request, connect(second) + 3 * HOP)
+        call("ada", random.choice(third), Read(key), connect(third) + 3 * HOP)
+    return System(nodes=len(nodes), unit=PERIOD, fixed_workload=workload, fixed_faults=faults)
+
+
+# Trials in which the replies to a coordinator arrive after it has restarted and begun another operation.
+
+SEND_TIME = 5 * HOP  # A store may wait for a timer before it sends a message. The script allows this long for that.
+# A crash drops the messages that are in flight to the node, so it must restart before its requests are answered.
+REQUEST_DELAY = SEND_TIME + 3 * HOP
+WRITE_TIME = 2 * SEND_TIME  # The other nodes complete a write in this time.
+REPLY_DELAY = SEND_TIME + 2 * WRITE_TIME + 3 * HOP  # The replies arrive just after the coordinator's next request.
+READ_CHANCE = 0.7  # A request to the coordinator is a read.
+
+
+def restarting_coordinator(random: Random) -> System:
+    """A node with slow links that restarts during an operation, and begins another before the old replies arrive.
+
+    In the meantime, the other nodes accept a newer write. A counter in memory gives both operations the same number.
+    Random faults rarely make an old reply both match a new operation and change its result.
+    """
+    nodes = node_names(random.choice((3, 3, 4, 5)))
+    coordinator, writer = random.sample(nodes, 2)
+    key = similar_strings(random)[0]
+    workload: dict[str, list[Call]] = {}
+
+    def write(client: str, node: str, at: float) -> None:
+        workload[client] = [TimedCall(node, Write(key, client), CLIENT_TIMEOUT, at=round(at, 6))]
+
+    def read(client: str, node: str, at: float) -> None:
+        workload[client] = [TimedCall(node, Read(key), CLIENT_TIMEOUT, at=round(at, 6))]
+
+    operation = read if random.random() < READ_CHANCE else write
+    interrupted_at = WRITE_TIME
+    answered_at = interrupted_at + SEND_TIME + REQUEST_DELAY + HOP
+    write("w1", writer, 0.0)
+    operation("c1", coordinator, interrupted_at)
+    write("w2", writer, answered_at)
+    write("w3", writer, answered_at + WRITE_TIME)  # A tag that is chosen from the old replies is now too low.
+    operation("c2", coordinator, answered_at + 2 * WRITE_TIME)
+    read("ada", writer, answered_at + 2 * DEADLINE)
+
+    crash_at = round(interrupted_at + SEND_TIME, 6)
+    restart_at = round(crash_at + HOP, 6)
+    faults = [
+        FaultEvent(0.0, "one link", (coordinator, ANY_NODE, ("delay", REQUEST_DELAY), ("one_way", True)), 0),
+        FaultEvent(0.0, "one link", (ANY_NODE, coordinator, ("delay", REPLY_DELAY), ("one_way", True)), 1),
+        *begin_and_end(crash_at, restart_at, "crash", coordinator, number=2),
+    ]
+    return System(nodes=len(nodes), unit=PERIOD, fixed_workload=workload, fixed_faults=faults)

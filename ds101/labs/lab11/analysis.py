@@ -1,0 +1,172 @@
+"""The functions that analyze a run of lab11."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Container, Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ds101.history import Operation
+from ds101.labs.lab11.given import Add, Done, Remove, Seen
+from ds101.labs.lab11.scenarios import AUDITOR, CONVERGENCE_ROUNDS
+from ds101.labs.stages import Aim
+from ds101.model.messages import Message
+from ds101.trials import Run
+
+# The final reads of a run.
+
+NO_FINAL_READ = "The run ended without a complete final read."
+MAX_LISTED_ITEMS = 12
+
+
+def final_reads(run: Run, reply: type[Message]) -> list[Operation]:
+    """Return the auditor's read of each node, or an empty list unless every node gave a reply of this type."""
+    reads = [read for read in run.history if read.client == AUDITOR and isinstance(read.reply, reply)]
+    return reads if len(reads) == len(run.classes) else []
+
+
+def period_of(run: Run) -> float:
+    """Return the number of seconds between two rounds of gossip."""
+    return float(run.settings["PERIOD"])
+
+
+def format_items(items: Iterable[str], important: Container[str] = ()) -> str:
+    """Format items for a report. A long list is abbreviated, and then begins with the `important` items."""
+    listed = sorted(items)
+    if len(listed) <= MAX_LISTED_ITEMS:
+        return ", ".join(map(repr, listed)) or "nothing"
+    listed.sort(key=lambda item: item not in important)
+    return f"{', '.join(map(repr, listed[:MAX_LISTED_ITEMS]))} and {len(listed) - MAX_LISTED_ITEMS} more"
+
+
+# A reference model of the observed-remove set, which derives what each read must return from a run's trace.
+#
+# The format of gossip is up to the student, so the model cannot see which additions a removal observed. It computes two
+# bounds instead. A removal *may* have observed the additions that happen before it. It *must* have observed those that
+# its own node acknowledged, those that an earlier read at that node revealed, and those that had time to spread. A read
+# is constrained wherever the bounds agree.
+
+Additions = frozenset[int]  # Additions are identified by their position in the history.
+
+
+class Expectation(NamedTuple):
+    """The items that a read must list, each with an unobserved addition, and the items it may list."""
+
+    read: Operation
+    required: dict[str, Operation]
+    allowed: set[str]
+
+
+@dataclass
+class _Replica:
+    may_know: Additions = frozenset()
+    acknowledged: set[int] = field(default_factory=set)
+    revealed: set[int] = field(default_factory=set)  # A node does not have to store what it learns from gossip.
+    removed: set[int] = field(default_factory=set)
+    last_read: Seen | None = None  # The node's value, if nothing has changed since it was read.
+
+
+def expectations(run: Run) -> Iterator[Expectation]:
+    """Yield the expectation for each read in a run. The auditor's reads must reflect the updates of all nodes."""
+    model, operations = _Model(run), list(run.history)
+    origins: dict[str | None, int] = {}  # The operation of each invocation, and of each request's send event.
+    carried: dict[str | None, Additions] = {}
+    for event in run.trace:
+        if event.kind == "invoke":
+            origins[event.id] = event.body["op"] - 1
+        elif event.kind == "send" and event.cause in origins:
+            origins[event.id] = origins[event.cause]
+        elif event.kind == "send":
+            carried[event.id] = model.replicas[event.node].may_know
+        elif event.kind == "deliver" and event.cause in origins:
+            yield from model.apply(origins[event.cause], operations[origins[event.cause]])
+        elif event.kind in ("deliver", "fire", "crash") and event.node in run.classes:
+            replica = model.replicas[event.node]
+            replica.last_read = None
+            if not (received := carried.get(event.cause, frozenset())) <= replica.may_know:
+                replica.may_know |= received
+            if event.kind == "crash":
+                replica.revealed.clear()
+
+
+class _Model:
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self.replicas = defaultdict[str, _Replica](_Replica)
+        self._additions = defaultdict[str, dict[int, Operation]](dict)  # By item.
+        self._maybe_removed: set[int] = set()
+
+    def apply(self, index: int, operation: Operation) -> Iterator[Expectation]:
+        replica, is_acknowledged = self.replicas[operation.node], operation.outcome == "ok"
+        if isinstance(operation.request, Add):
+            self._additions[operation.request.item][index] = operation
+            replica.may_know |= {index}
+            replica.acknowledged |= {index} if is_acknowledged else set()
+        elif isinstance(operation.request, Remove):
+            self._remove(replica, operation)
+        elif isinstance(operation.reply, Seen):
+            yield self._expectation(replica, operation)
+            for item in operation.reply.items:
+                if len(sources := (self._additions[item].keys() & replica.may_know) - replica.removed) == 1:
+                    replica.revealed |= sources
+        replica.last_read = operation.reply if isinstance(operation.reply, Seen) else None
+
+    def _remove(self, replica: _Replica, removal: Operation) -> None:
+        additions = self._additions[removal.request.item]
+        if replica.last_read is not None and removal.request.item not in replica.last_read.items:
+            return  # Removing an absent item changes nothing.
+        self._maybe_removed |= additions.keys() & replica.may_know
+        if removal.outcome == "ok":
+            since = removal.began - CONVERGENCE_ROUNDS * period_of(self._run)
+            spread = {index for index, added in additions.items() if added.outcome == "ok" and added.began < since}
+            if spread and not self._run.faults.undisturbed(since, removal.began):
+                spread = set()
+            replica.removed |= spread | (additions.keys() & (replica.acknowledged | replica.revealed))
+
+    def _expectation(self, replica: _Replica, read: Operation) -> Expectation:
+        replicas = list(self.replicas.values()) if read.client == AUDITOR else [replica]
+        surviving = set[int]().union(*(other.acknowledged for other in replicas)) - self._maybe_removed
+        possible = replica.may_know.difference(*(other.removed for other in replicas))
+        required = {
+            item: additions[min(indexes)]
+            for item, additions in self._additions.items()
+            if (indexes := additions.keys() & surviving)
+        }
+        return Expectation(read, required, {item for item, added in self._additions.items() if added.keys() & possible})
+
+
+# The situations that the scripted trials aim at.
+
+HUNDREDS = 200
+
+
+def _updates(run: Run) -> list[Operation]:
+    return [operation for operation in run.history if isinstance(operation.reply, Done)]
+
+
+def _rounds_held_back(run: Run) -> list[float]:
+    """Return, for each update during the partition, the number of rounds until it healed."""
+    begin = min((event.at for event in run.trace if event.kind == "partition"), default=0.0)
+    end = max((event.at for event in run.trace if event.kind == "heal"), default=0.0)
+    return [
+        (end - update.ended) / period_of(run)
+        for update in _updates(run)
+        if update.ended and begin <= update.ended < end
+    ]
+
+
+def _has_long_history(run: Run) -> bool:
+    crashes = [event for event in run.trace if event.kind == "crash"]
+    return any(sum(update.began < crash.at for update in _updates(run)) >= HUNDREDS for crash in crashes)
+
+
+ALL_WRITERS = Aim(
+    "every node acknowledged an update", lambda run: {update.node for update in _updates(run)} == set(run.classes)
+)
+LONG_PARTITION = Aim(
+    "a partition held an update back for hundreds of rounds",
+    lambda run: max(_rounds_held_back(run), default=0) >= HUNDREDS,
+)
+BACKLOG = Aim("a partition held hundreds of updates back", lambda run: len(_rounds_held_back(run)) >= HUNDREDS)
+LONG_HISTORY = Aim("a node crashed after hundreds of updates", _has_long_history)

@@ -1,1 +1,0 @@
-"""Functions that analyze a run of lab11."""

@@ -1,0 +1,255 @@
+"""The graded properties of lab11, in the order of its tasks."""
+
+from __future__ import annotations
+
+from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.labs.lab11.analysis import NO_FINAL_READ, expectations, final_reads, format_items, period_of
+from ds101.labs.lab11.given import Add, Count, Remove, Seen, Tell, Total
+from ds101.labs.lab11.stages import COUNTER_STAGES, DISSEMINATION_STAGES, RUMOR_STAGES, SET_STAGES
+from ds101.labs.specification import property_of
+from ds101.labs.stages.trace_filters import requests_and_faults
+from ds101.trials import Run
+
+# Task 1: news reaches every node in a logarithmic number of rounds, with few messages.
+
+MAX_MESSAGES = 2  # The average number of messages that a node may send per round.
+PARTIAL_ROUNDS = 1.1  # An allowance for the rounds that are cut off at the beginning and the end of a run.
+
+ONLY_REPORTED_NEWS = Requirement(
+    "A node lists only news that a client has reported.",
+    "What does your state contain besides the news? Does a merge add the items of a peer's state, or something else?",
+)
+DISTINCT_NEWS = Requirement(
+    "A node lists each news item once.",
+    "What happens when a node hears the same news again, from a client or from a peer? Is your merge idempotent?",
+)
+SPREADS_QUICKLY = Requirement(
+    "Each news item reaches all n nodes within 21 + 4 log2(n) rounds of the last request, pause or partition.",
+    "Does every node gossip once per self.PERIOD, and how does it choose the peer? After a merge, does it have both "
+    "its own news and the peer's?",
+)
+
+
+@property_of(
+    "lab11",
+    points=5,
+    title="news is everywhere soon",
+    display_name="logarithmic dissemination",
+    hint="How many nodes know the news after one, two and three rounds? Which node does each of them contact next?",
+    needs=("Rumor",),
+    stages=DISSEMINATION_STAGES,
+    liveness=True,
+    trace_filter=requests_and_faults,
+)
+def dissemination(run: Run) -> CheckResult:
+    """Even if a third of all messages are lost, each news item reaches all n nodes within 21 + 4 log2(n) rounds of the
+    last request, pause or partition, and each node lists it once.
+    """
+    reports = [operation for operation in run.history if isinstance(operation.request, Tell)]
+    acknowledged = [report for report in reports if report.outcome == "ok"]
+    reads = final_reads(run, Seen)
+    if not acknowledged or not reads:
+        return inconclusive(NO_FINAL_READ if acknowledged else "No Tell was acknowledged.")
+    for read in reads:
+        if invented := set(read.reply.items) - {report.request.news for report in reports}:
+            return broken(
+                f"{read.node} lists {format_items(invented)}, which no client reported.", rule=ONLY_REPORTED_NEWS
+            )
+        if len(set(read.reply.items)) < len(read.reply.items):
+            return broken(
+                f"{read.node} lists the same news more than once: {format_items(read.reply.items)}.", rule=DISTINCT_NEWS
+            )
+    for report in acknowledged:
+        if missing := [read.node for read in reads if report.request.news not in read.reply.items]:
+            rounds = (reads[0].began - report.began) / period_of(run)
+            return broken(
+                f"{rounds:.0f} rounds after {report.node} received {report.request.news!r}, {len(missing)} of "
+                f"{len(reads)} nodes did not list it: {', '.join(missing)}.",
+                rule=SPREADS_QUICKLY,
+            )
+    return holds()
+
+
+@property_of(
+    "lab11",
+    points=3,
+    title="little talk",
+    display_name="message complexity",
+    hint="How many messages does a node send in one round, including its replies?",
+    needs=("Rumor",),
+    stages=RUMOR_STAGES,
+    liveness=True,
+)
+def message_complexity(run: Run) -> CheckResult:
+    """Averaged over all nodes, a node sends at most two messages per round."""
+    sent = [event for event in run.trace if event.kind == "send" and {event.src, event.dst} <= run.classes.keys()]
+    if not sent:
+        return inconclusive("No node sent a message to another node.")
+    average = len(sent) / len(run.classes) / (run.ended_at / period_of(run) + PARTIAL_ROUNDS)
+    if average > MAX_MESSAGES:
+        limit = f"the limit is {MAX_MESSAGES}, including replies and acknowledgments"
+        return broken(f"Each node sent {average:.1f} messages per round, but {limit}.")
+    return holds()
+
+
+# Task 2: every total includes each count exactly once.
+
+MAX_UNKNOWN = 14  # Each count with an unknown outcome can double the number of possible totals.
+
+COUNTS_ONCE = Requirement(
+    "Thirty rounds after the last fault and the last Count, every total includes each acknowledged count once.",
+    "How does your merge handle a duplicate message, a delayed older message, a number that has decreased, and counts "
+    "made at two nodes at once? Which value does a node resume from after a crash?",
+)
+SAME_TOTAL = Requirement(
+    "Thirty rounds after the last fault and the last Count, all nodes report the same total.",
+    "Is everything that a node includes in its total also in the state that it gossips? After a crash, can it have a "
+    "different value for its own entry than its peers have?",
+)
+
+
+@property_of(
+    "lab11",
+    points=12,
+    title="every count once",
+    display_name="counter convergence",
+    hint="How does your merge handle a duplicate message, a delayed older message, and a number that has decreased? "
+    "Which value does a node resume from after a crash?",
+    needs=("Tally",),
+    stages=COUNTER_STAGES,
+    liveness=True,
+    trace_filter=requests_and_faults,
+)
+def counter_convergence(run: Run) -> CheckResult:
+    """Thirty rounds after the last fault and the last Count, all nodes report the same total. It is the sum of all
+    acknowledged counts and of any unacknowledged counts that took effect.
+    """
+    counts = [operation for operation in run.history if isinstance(operation.request, Count)]
+    acknowledged = [count.request.amount for count in counts if count.outcome == "ok"]
+    unknown = [count.request.amount for count in counts if count.outcome in ("info", "open")]
+    reads = final_reads(run, Total)
+    if not reads:
+        return inconclusive(NO_FINAL_READ)
+    if len(unknown) <= MAX_UNKNOWN:
+        possible = {sum(acknowledged)}
+        for amount in unknown:
+            possible |= {total + amount for total in possible}
+        for read in reads:
+            if read.reply.amount not in possible:
+                note = f" (the unacknowledged ones were {', '.join(map(str, unknown))})" if unknown else ""
+                return broken(
+                    f"The acknowledged counts add up to {sum(acknowledged)}{note}, "
+                    f"but {read.node} reports {read.reply.amount}.",
+                    rule=COUNTS_ONCE,
+                )
+    first = reads[0]
+    for read in reads:
+        if read.reply != first.reply:
+            return broken(
+                f"{first.node} reports {first.reply.amount}, but {read.node} reports {read.reply.amount}.",
+                rule=SAME_TOTAL,
+            )
+    is_verified = acknowledged and len(unknown) <= MAX_UNKNOWN
+    return holds() if is_verified else inconclusive("Too few counts were acknowledged.")
+
+
+# Task 3: an item stays in the set until a removal has observed each of its additions.
+
+ONLY_ADDED_ITEMS = Requirement(
+    "A basket lists only items that a client has added.",
+    "Does your reply list the items themselves, without tags or tombstones? What does removing an absent item do to "
+    "your state?",
+)
+ADDITION_WINS = Requirement(
+    "An item stays in the basket as long as one of its additions has not been observed by a removal.",
+    "Which additions does a removal cancel, and can two additions get the same tag, even across a crash? Is an "
+    "addition stored before you acknowledge it?",
+)
+DISTINCT_ITEMS = Requirement(
+    "A basket lists each item once.",
+    "An item can have several additions. How many times does your reply list it then?",
+)
+REMOVAL_LASTS = Requirement(
+    "An item is gone once removals have observed all of its additions.",
+    "Does a removal cancel every addition of the item that its node knows, and is that stored? When one node has an "
+    "addition and another knows that it was removed, which one wins the merge, in either direction?",
+)
+SAME_ITEMS = Requirement(
+    "Thirty rounds after the last fault and the last request, all baskets have the same items.",
+    "Does your gossip carry every addition and every removal? Does a merge give the same result no matter which of "
+    "the two nodes performs it?",
+)
+
+
+@property_of(
+    "lab11",
+    points=6,
+    title="what was added stays",
+    display_name="add-wins semantics",
+    hint="Which additions does a removal cancel? How do you distinguish two additions of the same item, even if the "
+    "node crashes between two storage writes?",
+    needs=("Basket",),
+    stages=SET_STAGES,
+    liveness=True,
+    trace_filter=requests_and_faults,
+)
+def add_wins(run: Run) -> CheckResult:
+    """An item with an addition that no removal observed is in the basket of the node that acknowledged the addition.
+    Thirty rounds after the last fault and the last request, it is in every basket.
+    """
+    added = {operation.request.item for operation in run.history if isinstance(operation.request, Add)}
+    result = inconclusive("No addition was acknowledged.")
+    for read, required, _ in expectations(run):
+        if invented := set(read.reply.items) - added:
+            return broken(f"{read.node} lists {format_items(invented)}, which no client added.", rule=ONLY_ADDED_ITEMS)
+        for item, addition in required.items():
+            if item not in read.reply.items:
+                return broken(
+                    f"{addition.node} added {item!r} at {addition.began:.2f} s, and no removal observed that addition. "
+                    f"But at {read.began:.2f} s, {read.node} lists {format_items(read.reply.items)}.",
+                    rule=ADDITION_WINS,
+                )
+            result = holds()
+    return result if final_reads(run, Seen) else inconclusive(NO_FINAL_READ)
+
+
+@property_of(
+    "lab11",
+    points=6,
+    title="what was removed is gone",
+    display_name="observed-remove semantics",
+    hint="A node that was disconnected still has the removed item and gossips it to the others. How can they tell "
+    "that it was removed, however long ago that was?",
+    needs=("Basket",),
+    stages=SET_STAGES,
+    liveness=True,
+    trace_filter=requests_and_faults,
+)
+def observed_remove(run: Run) -> CheckResult:
+    """A basket lists an item only once, and only if it has an addition that no removal at that node observed. Thirty
+    rounds after the last fault and the last request, all baskets are equal and reflect the removals at all nodes.
+    """
+    added = {operation.request.item for operation in run.history if isinstance(operation.request, Add)}
+    is_exercised = False
+    for read, _, allowed in expectations(run):
+        items = read.reply.items
+        if len(set(items)) < len(items):
+            return broken(f"{read.node} lists an item more than once: {format_items(items)}.", rule=DISTINCT_ITEMS)
+        if extra := set(items) - allowed:
+            reason = "every addition of it had been removed" if extra <= added else "no client added it"
+            rule = REMOVAL_LASTS if extra <= added else ONLY_ADDED_ITEMS
+            return broken(
+                f"At {read.began:.2f} s, {read.node} lists {format_items(extra)}, although {reason}.", rule=rule
+            )
+        is_exercised |= bool(items and added - allowed)  # A basket that is always empty proves nothing.
+    reads = final_reads(run, Seen)
+    for read in reads:
+        if different := set(read.reply.items) ^ set(reads[0].reply.items):
+            return broken(
+                f"At the end, {reads[0].node} lists {format_items(reads[0].reply.items, different)}, "
+                f"but {read.node} lists {format_items(read.reply.items, different)}.",
+                rule=SAME_ITEMS,
+            )
+    if not any(isinstance(operation.request, Remove) and operation.outcome == "ok" for operation in run.history):
+        return inconclusive("No removal was acknowledged.")
+    return holds() if reads and is_exercised else inconclusive("No item was removed while another one remained.")

@@ -1,1 +1,0 @@
-"""The graded properties of lab11, with one module for each task."""

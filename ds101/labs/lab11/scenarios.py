@@ -1,0 +1,278 @@
+"""The systems from which the trials of lab11 are generated."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from math import ceil, log2
+from random import Random
+
+from ds101.history import Call
+from ds101.labs.lab11.given import Add, Count, Look, Remove, Tell
+from ds101.model.messages import Message
+from ds101.trials import System, Trial, Turn
+from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.fault_types import (
+    CRASH,
+    CRASHES,
+    LOSS,
+    PARTITION,
+    PARTITIONS,
+    PAUSE,
+    STALE_MESSAGES_WITHOUT_LOSS,
+    UNRELIABLE_LINKS,
+    Window,
+)
+from ds101.trials.reductions import with_smaller_field
+from ds101.trials.scales import boundary_integer, log_int, similar_strings
+from ds101.trials.system import node_names
+from ds101.trials.trial import TimedCall
+from ds101.world.faults import ANY_NODE
+
+# The operations, value domains and permitted faults of each task.
+
+SHORT_PERIOD = 0.05  # seconds
+LONG_PERIOD = 0.4  # seconds
+CONVERGENCE_ROUNDS = 30
+AUDITOR = "late"  # The client that reads every node at the end. Earlier replay lines contain this name.
+CLIENT_TIMEOUT = 0.5  # seconds
+CONSTANT_LOSS = FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", 0.33)))
+
+
+def dissemination_rounds(n: int) -> int:
+    """Return the number of rounds in which news must reach `n` nodes."""
+    return 21 + 4 * ceil(log2(n))
+
+
+def _gossiping_nodes(random: Random, n: int) -> System:
+    period = random.choice((SHORT_PERIOD, SHORT_PERIOD, LONG_PERIOD))
+    return System(
+        nodes=n,
+        unit=period,
+        settings={"PERIOD": period},
+        timeout=CLIENT_TIMEOUT,
+        faults=(*CRASHES, PAUSE, *PARTITIONS, PARTITION, *UNRELIABLE_LINKS),
+        crashable=node_names(n),
+        max_operations=150,
+        settle=CONVERGENCE_ROUNDS * period,
+        audit={AUDITOR: [Call(node, Look(), CLIENT_TIMEOUT) for node in node_names(n)]},
+    )
+
+
+def rumors(random: Random, n: int = 0) -> System:
+    """Nodes that spread a few news items while a third of their messages are lost."""
+    n = n or log_int(random, 2, 16)
+    system = _gossiping_nodes(random, n)
+    news = similar_strings(random)
+    return replace(
+        system,
+        operations=[lambda _: Tell(random.choice(news))],
+        max_operations=12,
+        faults=(PAUSE, *PARTITIONS) if n <= 16 else (),
+        max_faults=3,
+        crashable=(),
+        fixed_faults=[CONSTANT_LOSS],
+        settle=dissemination_rounds(n) * system.unit,
+    )
+
+
+def distinct_rumors(random: Random, n: int) -> System:
+    """Nodes that hear different news every time, so that no other report hides one that was lost."""
+    return replace(rumors(random, n), operations=[lambda turn: Tell(f"news {turn.number}")])
+
+
+def _cluster_size(random: Random) -> int:
+    """Draw the number of nodes. Small clusters are cheap, and with 11 nodes one name is a prefix of others."""
+    return random.choices((2, 3, 4, 5, 11), weights=(10, 10, 2, 2, 1))[0]
+
+
+def counters(random: Random, n: int = 0) -> System:
+    """Nodes that count boundary values, or amounts whose sums are almost certainly distinct."""
+
+    def large_count(_: Turn) -> Count:
+        return Count(random.choice((1, -1)) * random.randint(1, 10**6))
+
+    counts = [
+        large_count,
+        lambda _: Count(boundary_integer(random)),
+        lambda _: Count(random.choice((1, -1))),
+    ]
+    system = _gossiping_nodes(random, n or _cluster_size(random))
+    return replace(system, operations=random.sample(counts, len(counts)))
+
+
+def baskets(random: Random, n: int = 0) -> System:
+    """Nodes that add and remove a few similar items. A read before a removal reveals what the removal observes."""
+    items = similar_strings(random, max_count=12)
+
+    def add_and_remove(_: Turn) -> list[Add | Remove]:
+        item = random.choice(items)
+        return [Add(item), Remove(item)]
+
+    def start_over(_: Turn) -> list[Add | Look | Remove]:
+        """Remove the usual items and add one, which is lost if its tag has been used before."""
+        return [Look(), *map(Remove, items[:3]), Add(random.choice(items)), Look()]
+
+    return replace(
+        _gossiping_nodes(random, n or _cluster_size(random)),
+        operations=[
+            lambda _: Add(random.choice(items)),
+            lambda _: [Look(), Remove(random.choice(items))],
+            lambda _: [Look(), Remove(random.choice(items)), Look()],
+            add_and_remove,
+            start_over,
+            start_over,
+            lambda _: Look(),
+        ],
+    )
+
+
+def distinct_baskets(random: Random, n: int) -> System:
+    """Nodes that add a new item every time, so that no other addition hides one that was lost."""
+    items: list[str] = []
+
+    def add(turn: Turn) -> Add:
+        items.append(f"item {turn.number}")
+        return Add(items[-1])
+
+    def remove(_: Turn) -> list[Look | Remove]:
+        return [Look(), Remove(random.choice(items or ["nothing"]))]
+
+    return replace(_gossiping_nodes(random, n), operations=[add, add, remove])
+
+
+def for_processes(system: System) -> System:
+    """Scale a system down to a few seconds of real time."""
+    return replace(
+        system,
+        unit=SHORT_PERIOD,
+        settings={"PERIOD": SHORT_PERIOD},
+        settle=system.settle * SHORT_PERIOD / system.unit,
+        faults=(CRASH, PARTITION, LOSS) if system.crashable else (),
+        max_clients=3,
+        max_operations=min(20, system.max_operations),
+        max_outage=6,
+    )
+
+
+def smaller_amounts(trial: Trial) -> Iterator[Trial]:
+    """Yield trials in which a count is closer to zero."""
+    return with_smaller_field(trial, Count, "amount", (1, -1, 2, -10, 10))
+
+
+# Systems that exceed the limits that a solution might put on its messages, memory, rounds or peers.
+#
+# Random trials stay small, and their gossip usually delivers an update before many others follow it. Here, a partition
+# holds the updates back, so that a node must remember all of them for a long time and then deliver them at once.
+
+# Each of these is a little larger than a common limit.
+MANY_UPDATES = 270
+MANY_ROUNDS = 520
+LONG_STRING = 260 * "z"
+
+FEW_UPDATES = 3
+CLIENTS = 10  # With this many, even the largest batch of requests is done within one phase.
+PHASE = 4 * LONG_PERIOD  # Long rounds keep the number of large messages small.
+
+Task = Callable[[Random, int], System]  # Returns a task's system for a number of nodes.
+Updates = Callable[[Random, int], list[Message]]  # Draws this many updates, each of which changes the final value.
+Batch = Mapping[str, Sequence[Message]]  # The requests for each node.
+
+
+def distinct_news(random: Random, count: int) -> list[Message]:
+    """Draw reports of different news items."""
+    return [Tell(news) for news in _distinct_strings(random, count)]
+
+
+def distinct_counts(random: Random, count: int) -> list[Message]:
+    """Draw amounts that are too large and irregular for two errors to cancel out."""
+    return [Count(random.choice((1, -1)) * random.randint(1, 10**6)) for _ in range(count)]
+
+
+def distinct_additions(random: Random, count: int) -> list[Message]:
+    """Draw additions of different items."""
+    return [Add(item) for item in _distinct_strings(random, count)]
+
+
+def backlog(task: Task, updates: Updates, random: Random) -> System:
+    """Two nodes, one of which receives hundreds of updates during a partition."""
+    busy, other = random.sample(("n1", "n2"), 2)
+    during = {busy: updates(random, MANY_UPDATES), other: updates(random, FEW_UPDATES)}
+    return _partitioned(task(random, 2), [{}, during], seconds=PHASE)
+
+
+def long_partition(task: Task, updates: Updates, random: Random) -> System:
+    """Two nodes that cannot deliver their last updates for hundreds of rounds. Some of these may be removals."""
+    before = {node: updates(random, FEW_UPDATES) for node in ("n1", "n2")}
+    during = {node: [*_removals(before[node][:1]), *updates(random, 1)] for node in before}
+    return _partitioned(task(random, 2), [before, during], seconds=MANY_ROUNDS * LONG_PERIOD)
+
+
+def many_writers(task: Task, updates: Updates, n: int, random: Random) -> System:
+    """A cluster in which every node receives an update."""
+    system = task(random, n)
+    return _scripted(system, [{node: updates(random, 1) for node in system.names}])
+
+
+def long_count_history(task: Task, random: Random) -> System:
+    """A counter that restarts with hundreds of counts, and receives old messages again."""
+    return _long_history(task, random, *(distinct_counts(random, count) for count in (140, 140, FEW_UPDATES)))
+
+
+def long_basket_history(task: Task, random: Random) -> System:
+    """A basket that restarts with hundreds of canceled additions, half of which are of the same item."""
+    repeated, *others = distinct_additions(random, MANY_UPDATES // 2)
+    before = [*others, *[repeated] * (MANY_UPDATES // 2)]
+    random.shuffle(before)
+    removed = [repeated, *random.sample(others, len(others) - FEW_UPDATES)]
+    during = [*_removals(removed), *distinct_additions(random, FEW_UPDATES)]
+    return _long_history(task, random, before, during, distinct_additions(random, FEW_UPDATES))
+
+
+def _long_history(task: Task, random: Random, *requests: Sequence[Message]) -> System:
+    """Send one node requests before a partition, during it, and after a restart that happens before it heals."""
+    node = random.choice(("n1", "n2"))
+    system = _partitioned(task(random, 2), [{node: batch} for batch in requests], seconds=2 * PHASE)
+    # The crash precedes the next round, because a redelivery of that gossip would restore what the node did not store.
+    restart = begin_and_end(round(1.1 * PHASE, 6), round(1.2 * PHASE, 6), "crash", node, number=2)
+    stale = STALE_MESSAGES_WITHOUT_LOSS.draw(random, system.names, Window(3 * PHASE, 5 * PHASE, LONG_PERIOD))
+    return replace(system, fixed_faults=[*system.fixed_faults, *restart, *(replace(step, fault=3) for step in stale)])
+
+
+def _partitioned(system: System, batches: Sequence[Batch], seconds: float) -> System:
+    """Script a system of two nodes, and separate them when the second phase begins."""
+    partition = begin_and_end(PHASE, PHASE + seconds, "partition", ["n1"], ["n2"], number=1)
+    return replace(_scripted(system, batches), fixed_faults=[*system.fixed_faults, *partition])
+
+
+def _scripted(system: System, batches: Sequence[Batch]) -> System:
+    """Replace the random operations and faults of a system with one batch of requests per phase."""
+    workload: dict[str, list[Call]] = {}
+    for phase, batch in enumerate(batches):
+        requests = [(node, request) for node in batch for request in batch[node]]
+        for number, (node, request) in enumerate(requests):
+            call = TimedCall(node, request, CLIENT_TIMEOUT, at=round(phase * PHASE, 6))
+            workload.setdefault(f"c{number % CLIENTS + 1}", []).append(call)
+    return replace(
+        system,
+        unit=LONG_PERIOD,
+        settings={"PERIOD": LONG_PERIOD},
+        settle=system.settle * LONG_PERIOD / system.unit,
+        operations=(),
+        faults=(),
+        crashable=(),
+        fixed_workload=workload,
+    )
+
+
+def _removals(updates: Sequence[Message]) -> list[Message]:
+    return [Remove(update.item) for update in updates if isinstance(update, Add)]
+
+
+def _distinct_strings(random: Random, count: int) -> list[str]:
+    """Draw short strings. A large batch also has two long ones, which differ only at the end."""
+    strings = [f"{number:x}" for number in random.sample(range(16**5, 16**6), count)]
+    if count >= MANY_UPDATES:
+        strings[-2:] = [LONG_STRING + string for string in strings[-2:]]
+    return strings

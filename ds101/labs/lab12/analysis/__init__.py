@@ -1,1 +1,0 @@
-"""Functions that extract votes, leaders and rule violations from a run."""

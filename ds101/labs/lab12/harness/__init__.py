@@ -1,1 +1,0 @@
-"""The nodes of lab12 that surround a student's node."""

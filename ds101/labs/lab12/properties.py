@@ -1,0 +1,454 @@
+"""The graded properties of lab12, in the order of its tasks."""
+
+from __future__ import annotations
+
+from collections import Counter
+from itertools import pairwise
+
+from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
+from ds101.event import Event
+from ds101.explorer import View
+from ds101.labs.lab12 import analysis
+from ds101.labs.lab12.analysis import (
+    ELECTION_RESTRICTION,
+    LEADER_DOES_NOT_CAMPAIGN,
+    MESSAGES,
+    ONE_VOTE,
+    WAITS_FOR_TIMEOUT,
+    Rule,
+    StablePeriod,
+    check_claimed_logs,
+    check_rules,
+    check_sent_majorities,
+    check_single_votes,
+    check_voters_logs,
+    no_transfer,
+    own_types,
+    protocol_events,
+    reigns,
+    stable_period,
+)
+from ds101.labs.lab12.harness import HarnessPeer
+from ds101.labs.lab12.scenarios import RECOVERY_TIMEOUTS
+from ds101.labs.lab12.stages import (
+    CANDIDATE_STAGES,
+    NEW_TERMS,
+    REAL,
+    RECOVERY,
+    SAFETY_STAGES,
+    SINGLE_VOTE_STAGES,
+    SLACK,
+    TIMED_STAGES,
+    VOTER_STAGES,
+    student_campaigned,
+)
+from ds101.labs.ruled_out import RuledOut, Sighting
+from ds101.labs.specification import property_of
+from ds101.labs.stages.handler_runs import handler_runs
+from ds101.trials import Run
+from ds101.trials.fault_timeline import Span
+from ds101.verdict import Verdict
+
+# Task 1: a voter grants one vote per term, to the first candidate whose log is sufficiently up to date.
+
+
+@property_of(
+    "lab12",
+    points=3,
+    title="a voter votes once",
+    display_name="vote granting",
+    hint=ONE_VOTE.hint,
+    needs=("Voter",),
+    stages=VOTER_STAGES,
+    model_check=check_single_votes,
+    trace_filter=protocol_events,
+)
+def vote_granting(run: Run) -> CheckResult:
+    """In each term, a voter votes for the first eligible candidate that asks, and for no other candidate, even across
+    crashes. It may repeat that vote. A request from an earlier term is not eligible.
+    """
+    return first_broken(check_rules(run, Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_ON_REQUEST), check_single_votes(run))
+
+
+@property_of(
+    "lab12",
+    points=3,
+    title="a voter compares logs",
+    display_name="log comparison",
+    hint=ELECTION_RESTRICTION.hint,
+    needs=("Voter",),
+    stages=VOTER_STAGES,
+    model_check=check_voters_logs,
+    trace_filter=protocol_events,
+)
+def log_comparison(run: Run) -> CheckResult:
+    """A voter votes for a candidate whose log is at least as up to date as its own, and never for a candidate whose log
+    is less up to date.
+    """
+    return first_broken(check_rules(run, Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_FOR_EQUAL_LOG), check_voters_logs(run))
+
+
+# Task 2: a candidate starts elections on time, and becomes leader exactly when it has a majority.
+
+
+@property_of(
+    "lab12",
+    points=4,
+    title="a candidate counts votes",
+    display_name="vote counting",
+    hint="How many votes has your candidate counted when it becomes leader? Which nodes and which term are they from?",
+    needs=("Candidate",),
+    stages=CANDIDATE_STAGES,
+    model_check=lambda view: first_broken(check_claimed_logs(view), check_sent_majorities(view)),
+    liveness=True,
+    trace_filter=protocol_events,
+)
+def vote_counting(run: Run) -> CheckResult:
+    """At each election timeout, a candidate asks all peers for their votes in the next term, and its requests describe
+    the last entry of its log. It becomes leader as soon as it has received votes for its term from a majority of all
+    nodes, and not before. Each vote counts once, including its own.
+    """
+    rules = (Rule.INCREMENTS_TERM, Rule.ASKS_ALL_PEERS, Rule.LEADS_WITH_MAJORITY, Rule.LEADS_PROMPTLY, Rule.TIMES_OUT)
+    return first_broken(check_claimed_logs(run), check_rules(run, *rules, needs=("Heartbeat",)))
+
+
+# Task 3: the properties that concern timing and cost.
+
+PARTIAL_INTERVALS = 2  # An allowance for the heartbeat intervals that are cut off at both ends of the stable period.
+
+ELECTS_LEADER = Requirement(
+    "There is a leader 30 maximum election timeouts after the last fault.",
+    "If no node starts an election, which timer should have fired? If no candidate wins, why are the votes refused, "
+    "and do all nodes start their elections at the same time?",
+)
+TERM_SETTLES = Requirement(
+    "Starting 30 maximum election timeouts after the last fault, no node starts another election.",
+    "Why did this node's election timer fire? Do the leader's heartbeats come often enough, and does each one reset "
+    "that timer?",
+)
+SINGLE_LEADER = Requirement(
+    "Starting 30 maximum election timeouts after the last fault, only one leader sends heartbeats.",
+    "Does your node check that it is still the leader before every Heartbeat that it sends? What makes a former "
+    "leader step down?",
+)
+REACHES_ALL = Requirement(
+    "Starting 30 maximum election timeouts after the last fault, heartbeats reach every running node.",
+    "To which peers does the leader send each heartbeat? Does it keep sending to a peer that has not replied for a "
+    "while?",
+)
+NO_VOTE_REQUESTS = Requirement(
+    "No node asks for votes while there is a stable leader.",
+    "Which of your handlers send a RequestVote? Does a candidate stop asking once it hears from the leader of its "
+    "term?",
+)
+FEW_MESSAGES = Requirement(
+    "Under a stable leader, n nodes send at most 2(n-1) messages per heartbeat interval on average.",
+    "How many heartbeats does the leader send per interval? Which messages does each one trigger, and do those "
+    "trigger further replies?",
+)
+
+
+@property_of(
+    "lab12",
+    points=2,
+    title="elections when due",
+    display_name="election timeout",
+    hint="In each role, which events should reset a node's election timer, and which should not?",
+    needs=("Raft",),
+    stages=TIMED_STAGES,
+    liveness=True,
+    trace_filter=protocol_events,
+)
+def election_timeout(run: Run) -> CheckResult:
+    """A node starts an election when it has neither granted a vote nor heard from the leader of its term for one random
+    election timeout: no earlier than the minimum, and no later than twice the maximum. Repeating a vote may reset the
+    timer, but it does not have to.
+    """
+    rules = (Rule.TIMES_OUT, Rule.TIMES_OUT_AFTER_LEADING, Rule.RANDOMIZES_TIMEOUT)
+    return check_rules(run, *rules, needs=("RequestVote",))
+
+
+@property_of(
+    "lab12",
+    points=4,
+    title="a leader that stays",
+    display_name="leader stability",
+    hint="If leaders keep being replaced, which timer fired, and what should have reset it? If no candidate wins, why "
+    "are the votes refused, and do all nodes start their elections at the same time?",
+    needs=("Raft",),
+    stages=TIMED_STAGES,
+    liveness=True,
+    trace_filter=protocol_events,
+)
+def leader_stability(run: Run) -> CheckResult:
+    """Nodes grant and count votes as in tasks 1 and 2, and a leader that hears from a majority keeps sending
+    heartbeats. Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every running
+    node and the term no longer changes, if a majority is running and delays are below a tenth of the minimum timeout.
+    """
+    rules = (Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_FOR_EQUAL_LOG, Rule.LEADS_PROMPTLY, Rule.KEEPS_LEADING)
+    return first_broken(check_rules(run, *rules), _check_stable_period(stable_period(run)))
+
+
+def _check_stable_period(period: StablePeriod | None) -> CheckResult:
+    if period is None:
+        return inconclusive("No run was long enough after its last fault.")
+    rule, problem, at = _instability(period)
+    if not problem:
+        return holds()
+    if not period.was_prompt:
+        return inconclusive(f"Messages took up to {1000 * period.longest_delay:.0f} ms, too long for the deadline.")
+    headline = f"More than {RECOVERY_TIMEOUTS} maximum election timeouts after the last fault, {problem}"
+    return broken(headline, evidence=Span(at - period.longest, at + period.longest / 4), rule=rule)
+
+
+def _instability(period: StablePeriod) -> tuple[Requirement, str, float]:
+    """Return the rule, description and time of the first problem. The description is empty if there is none."""
+    if not period.leaders:
+        candidates = " and ".join(sorted({send.src for send in period.sends if send.type == "RequestVote"}))
+        reason = f"The elections of {candidates} failed." if candidates else "No node started an election."
+        return ELECTS_LEADER, f"there was no leader. {reason}", period.begins + period.longest
+    leader, term = period.leaders[0]
+    for send in period.sends:
+        if send.type == "RequestVote" and send.body["term"] > term:
+            election = f"{send.src} started an election for term {send.body['term']}"
+            return TERM_SETTLES, f"{election}, although {leader} was leader in term {term}.", send.at
+        if send.type == "Heartbeat" and (send.src, send.body["term"]) != (leader, term):
+            return (
+                SINGLE_LEADER,
+                f"{leader} sent heartbeats in term {term}, and {send.src} in term {send.body['term']}.",
+                send.at,
+            )
+    unreached = " and ".join(period.unreached)
+    return (
+        REACHES_ALL,
+        unreached and f"{leader} was leader in term {term}, but no heartbeat reached {unreached}.",
+        period.begins,
+    )
+
+
+@property_of(
+    "lab12",
+    points=2,
+    title="little talk",
+    display_name="message complexity",
+    hint="Count the messages for one heartbeat on paper. Which messages does it trigger, and do those trigger further "
+    "replies?",
+    needs=("Raft",),
+    stages=(RECOVERY, REAL),
+    liveness=True,
+)
+def message_complexity(run: Run) -> CheckResult:
+    """While there is a stable leader and no faults, the nodes send at most 2(n-1) messages per heartbeat interval on
+    average, and no vote requests.
+    """
+    period = stable_period(run)
+    unstable = inconclusive("No leader was stable for long enough to count its messages.")
+    if period is None or _instability(period)[1]:
+        return unstable
+    if not period.was_prompt and period.longest_delay > SLACK:  # A backlog of replies would inflate the count.
+        return unstable
+    leader, _ = period.leaders[0]
+    shown = Span(period.begins, period.begins + 2 * period.interval)
+    for position, send in enumerate(period.sends):
+        if send.type == "RequestVote":
+            if not period.was_prompt or all(earlier.type != "Heartbeat" for earlier in period.sends[:position]):
+                return unstable
+            problem = f"{send.src} asked for votes in term {send.body['term']}, although {leader} was the leader."
+            return broken(problem, evidence=Span(send.at - period.interval, send.at), rule=NO_VOTE_REQUESTS)
+    counts, intervals = Counter(send.type for send in period.sends), period.seconds / period.interval
+    limit = 2 * (len(run.classes) - 1)
+    if counts.total() <= limit * (intervals + PARTIAL_INTERVALS):
+        return holds()
+    averages = ", ".join(f"{count / intervals:.1f} {name}" for name, count in sorted(counts.items()))
+    return broken(
+        f"The average heartbeat interval had {averages}, but the limit is {limit} messages.",
+        evidence=shown,
+        rule=FEW_MESSAGES,
+    )
+
+
+# Task 3: the safety properties of the whole protocol.
+
+NO_ELECTION = "Your nodes held no election."
+
+
+def _unless_among_peers(run: Run | View, result: CheckResult) -> CheckResult:
+    """Discard a result that holds in a run with test peers, because the votes and heartbeats may all be theirs."""
+    has_peers = isinstance(run, Run) and any(issubclass(node, HarnessPeer) for node in run.classes.values())
+    return inconclusive(NO_ELECTION) if has_peers and result.verdict is Verdict.HOLDS else result
+
+
+@property_of(
+    "lab12",
+    points=3,
+    title="one vote a term",
+    display_name="one vote per term",
+    hint=analysis.ONE_VOTE.hint,
+    needs=("Raft",),
+    stages=SINGLE_VOTE_STAGES,
+    trace_filter=protocol_events,
+)
+def one_vote_per_term(run: Run | View) -> CheckResult:
+    """A node votes for at most one candidate per term, counting a vote for itself, even across crashes. It may repeat
+    that vote.
+    """
+    result = analysis.check_single_votes(run)
+    if not isinstance(run, Run) and result.verdict is Verdict.HOLDS and not student_campaigned(run):
+        return inconclusive(NO_ELECTION)  # The votes may all be those of rivals.
+    return _unless_among_peers(run, result)
+
+
+@property_of(
+    "lab12",
+    points=2,
+    title="no vote for an older log",
+    display_name="election restriction",
+    hint=analysis.ELECTION_RESTRICTION.hint,
+    needs=("Raft",),
+    stages=SAFETY_STAGES,
+    trace_filter=protocol_events,
+)
+def election_restriction(run: Run | View) -> CheckResult:
+    """No node votes for a candidate whose log is less up to date than its own, and every candidate reports the last
+    entry of its log correctly.
+    """
+    return first_broken(analysis.check_claimed_logs(run), analysis.check_voters_logs(run))
+
+
+@property_of(
+    "lab12",
+    points=1,
+    title="terms only rise",
+    display_name="term monotonicity",
+    hint="Which of your handlers does not check the term of its message first? Is every new term stored?",
+    needs=("Raft",),
+    stages=(NEW_TERMS, *TIMED_STAGES),
+    trace_filter=protocol_events,
+)
+def term_monotonicity(run: Run) -> CheckResult:
+    """A node that receives a message with a higher term moves to that term, and then sends no message with a lower
+    term, except to repeat a vote. A term that the node has sent survives a crash. An election moves to the next term.
+    """
+    return check_rules(run, Rule.SENDS_CURRENT_TERM, Rule.INCREMENTS_TERM, needs=MESSAGES)
+
+
+@property_of(
+    "lab12",
+    points=3,
+    title="a majority first",
+    display_name="leader quorum",
+    hint="In which term did this node win, and with which votes? If it did win, has its term changed since then?",
+    needs=("Raft",),
+    stages=SAFETY_STAGES,
+    model_check=analysis.check_sent_majorities,
+    trace_filter=protocol_events,
+)
+def leader_quorum(run: Run) -> CheckResult:
+    """A node sends heartbeats in a term only after it has received votes in that term from a majority of all nodes.
+    Each vote counts once, including its own. A leader that crashes restarts as a follower.
+    """
+    return check_rules(run, Rule.LEADS_WITH_MAJORITY, needs=("Heartbeat",))
+
+
+@property_of(
+    "lab12",
+    points=3,
+    title="one leader a term",
+    display_name="election safety",
+    hint="Both nodes believed that they had won. Did a node vote for both, or did one of them miscount its majority?",
+    needs=("Raft",),
+    stages=SAFETY_STAGES,
+    trace_filter=protocol_events,
+)
+def election_safety(run: Run | View) -> CheckResult:
+    """There is at most one leader per term: no two nodes send heartbeats in the same term."""
+    if isinstance(run, Run):
+        leaders = [(reign.term, reign.leader) for reign in reigns(run.trace)]
+    else:
+        leaders = analysis.leaders_in(run)
+    for (term, leader), (next_term, next_leader) in pairwise(leaders):
+        if term == next_term:
+            return broken(f"{leader} and {next_leader} both sent heartbeats in term {term}.")
+    return _unless_among_peers(run, holds()) if leaders else inconclusive(analysis.NO_LEADER)
+
+
+# The extensions of Raft that this lab rules out, and how to recognize each one in a run.
+
+
+def _find_pre_vote(run: Run) -> Sighting | None:
+    """Find an election timeout at which a node sent its peers a type of its own instead of a RequestVote."""
+    own = own_types(run)
+    for handler in run.analysis(handler_runs):
+        timer, sends = handler.trigger, handler.sent(*own)
+        asks_all = {send.dst for send in sends} >= run.classes.keys() - {timer.node}
+        if timer.kind == "fire" and timer.type == "ElectionTimeout" and asks_all and not handler.sent(*MESSAGES):
+            headline = f"When its election timer fired, {timer.node} sent {sends[0].type} and no RequestVote."
+            return Sighting(headline, Span(timer.at, timer.at))
+    return None
+
+
+def _find_stickiness(run: Run) -> Sighting | None:
+    """Find a candidate that a node turned down in its old term, or ignored, while it knew of a leader."""
+    terms: dict[str, int] = {}  # The term of each node's latest message.
+    heartbeats: dict[str, Event] = {}  # The latest one that each node has sent or received since it last campaigned.
+    sighting = None
+    has_adopted = False
+    has_ignored_without_leader = False
+    for handler in run.analysis(handler_runs):
+        trigger, node = handler.trigger, handler.trigger.node
+        if issubclass(run.classes[node], HarnessPeer):
+            continue
+        earlier_term = terms.get(node, 0)
+        terms |= {send.src: send.body["term"] for send in handler.sent(*MESSAGES)}
+        heartbeats |= {send.src: send for send in handler.sent("Heartbeat")}
+        if trigger.kind == "restart" or handler.sent("RequestVote"):
+            heartbeats.pop(node, None)
+        elif trigger.type == "Heartbeat" and trigger.body["term"] >= earlier_term:
+            heartbeats[node] = trigger
+        elif trigger.type == "RequestVote" and (term := trigger.body["term"]) > earlier_term:
+            if terms.get(node) == term:
+                has_adopted = True
+            elif _crashed_in(run, trigger):
+                continue
+            elif node not in heartbeats:
+                has_ignored_without_leader = True
+            elif sighting is None:
+                headline = f"{node} knew of a leader, and it did not consider {trigger.src}'s request for term {term}."
+                sighting = Sighting(headline, Span(heartbeats[node].at, trigger.at))
+    # A solution that never adopts a candidate's term has a bug instead, which shows only while it has no leader.
+    return None if has_ignored_without_leader and not has_adopted else sighting
+
+
+def _crashed_in(run: Run, trigger: Event) -> bool:
+    return any(event.kind == "crash" and event.cause == trigger.id for event in run.trace)
+
+
+PRE_VOTE = RuledOut(
+    "This lab rules out pre-vote: the election timeout itself starts the election, with a RequestVote.",
+    "Increment the term and ask for real votes as soon as the timer fires. You may use pre-vote in lab13.",
+    symptoms=(Rule.TIMES_OUT.value, Rule.TIMES_OUT_AFTER_LEADING.value, Rule.LEADS_PROMPTLY.value, WAITS_FOR_TIMEOUT),
+    find=_find_pre_vote,
+)
+STICKINESS = RuledOut(
+    "This lab rules out leader stickiness: a node considers every candidate, even while it has a leader.",
+    "Adopt the candidate's term and decide on the vote as usual. You may use leader stickiness in lab13.",
+    symptoms=(
+        Rule.VOTES_FOR_BETTER_LOG.value,
+        Rule.VOTES_FOR_EQUAL_LOG.value,
+        Rule.SENDS_CURRENT_TERM.value,
+        Rule.INCREMENTS_TERM.value,
+        Rule.TIMES_OUT.value,
+        Rule.TIMES_OUT_AFTER_LEADING.value,
+    ),
+    find=_find_stickiness,
+)
+TRANSFER = no_transfer(
+    "Heartbeat",
+    Rule.KEEPS_LEADING.value,
+    LEADER_DOES_NOT_CAMPAIGN,
+    WAITS_FOR_TIMEOUT,
+    ELECTS_LEADER,
+    TERM_SETTLES,
+    SINGLE_LEADER,
+)
+RULED_OUT = (PRE_VOTE, STICKINESS, TRANSFER)

@@ -1,1 +1,0 @@
-"""The systems from which the trials of lab12 are generated."""

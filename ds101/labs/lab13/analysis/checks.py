@@ -1,0 +1,447 @@
+"""The checks that the properties of lab13 apply to a run, and the situations that its trials aim at."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from itertools import pairwise, product
+from math import inf
+from typing import Any
+
+from ds101.checks.linearizability.check import linearizable
+from ds101.checks.registers import Read, Register, Write
+from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
+from ds101.labs.lab13.analysis import requirements
+from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Rule, Sent
+from ds101.labs.lab13.analysis.requirements import LINEARIZABLE
+from ds101.labs.lab13.given import Reply, Request, is_reply
+from ds101.labs.lab13.harness import NO_COMPACTION, STUDENT, FollowerModel, Timing, common_length, peers_in
+from ds101.labs.lab13.scenarios.log_histories import RELAY
+from ds101.labs.lab13.scenarios.systems import AUDITOR, RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
+from ds101.labs.numbered_requests import requests_in
+from ds101.labs.stages import Aim
+from ds101.labs.stages.handler_runs import handler_runs
+from ds101.trace import Event
+from ds101.trials import Run, available
+from ds101.trials.fault_timeline import Span
+from ds101.units import Seconds
+from ds101.verdict import Verdict
+
+# Telling an unsafe local read from read index and lease reads, which are safe but ruled out.
+
+CONFIRMS_LEADERSHIP = Requirement(
+    "A node that is cut off from the majority does not answer reads.",
+    "How does your node know that it is still the leader when it replies? What would happen if the read went through "
+    "the log?",
+)
+
+
+def check_local_reads(run: Run) -> CheckResult:
+    """Check that no node answers a new read at once after any lease must have expired.
+
+    Few trials make such a read return a stale value, so the clients' history alone would rarely show this bug.
+    """
+    if peers_in(run.settings):  # A test peer's log may already contain the read.
+        return holds()
+    longest_lease = Timing.of(run.settings).max_timeout
+    heard_at = {node: dict.fromkeys(run.classes.keys() - {node}, -inf) for node in run.classes}
+    latest = Counter[str]()  # The highest request number of each client so far.
+    for handler in run.analysis(handler_runs):
+        trigger, node, body = handler.trigger, handler.trigger.node, handler.trigger.body
+        if trigger.src in heard_at[node]:
+            heard_at[node][trigger.src] = trigger.at
+        if trigger.type != "Request" or body["number"] <= latest[body["client"]]:
+            continue
+        latest[body["client"]] = body["number"]
+        since = trigger.at - longest_lease
+        in_contact = 1 + sum(at >= since for at in heard_at[node].values())
+        is_answered = any(reply.dst == trigger.src for reply in handler.sent("Reply"))
+        if body["value"] is None and is_answered and 2 * in_contact <= len(run.classes):
+            return broken(
+                f"{node} answered a read of {body['key']!r} from its own state, although it had not heard from a "
+                "majority for a maximum election timeout. Another leader could have committed a newer value.",
+                evidence=Span(since, trigger.at),
+                rule=CONFIRMS_LEADERSHIP,
+            )
+    return holds()
+
+
+# The clients' view of a run, in which all attempts at one request count as a single operation.
+
+INCOMPLETE = inconclusive("The history lacks the writes of the test peers.")
+
+
+def _as_register(request: Request, reply: Any) -> tuple[Any, Any]:
+    if request.value is None:
+        return Read(request.key), getattr(reply, "value", reply)
+    return Write(request.value, request.key), None
+
+
+def check_linearizable(run: Run) -> CheckResult:
+    """Check that the replies agree with the committed log, and that the clients' history is linearizable."""
+    monitor = run.analysis(Monitor)
+    result = monitor.result(Rule.REPLY)
+    if result.verdict is Verdict.BROKEN:
+        return result
+    history, technique = check_history(run, result), monitor.result(Rule.TECHNIQUE)
+    if technique.verdict is not Verdict.BROKEN:
+        return history
+    # A read that bypasses the log may be stale, which is a bug and not merely a ruled-out technique.
+    return first_broken(history, check_local_reads(run), technique)
+
+
+def check_history(run: Run, replies: CheckResult = INCOMPLETE) -> CheckResult:
+    """Search for a linearization of the history. If it is incomplete, return the result for the replies instead."""
+    operations = list(requests_in(run.history, Request, is_reply))
+    searched = replies
+    if operations and not peers_in(run.settings):  # Test peers add writes that are not in the history.
+        searched = LINEARIZABLE.applied_to(linearizable(operations, Register(meaning=_as_register)))
+    return requiring_a_read(searched, run)
+
+
+def requiring_a_read(result: CheckResult, run: Run) -> CheckResult:
+    """Return a violation as it is, and any other result only if some read returned a value.
+
+    Otherwise, the result would also be true of nodes that reply to every request without storing anything.
+    """
+    has_read = any(
+        operation.outcome == "ok" and operation.request.value is None and operation.reply.value is not None
+        for operation in requests_in(run.history, Request, is_reply)
+    )
+    return result if has_read or result.verdict is Verdict.BROKEN else inconclusive("No read returned a value.")
+
+
+# A comparison of the replies of n1 to a scripted sequence of messages with those of the follower model.
+
+Body = Mapping[str, Any]
+REPLY_TYPES = {"AppendEntries": "AppendReply", "RequestVote": "Vote"}
+
+
+def check_replies(run: Run, kind: str) -> CheckResult:
+    """Check the replies to messages of one type, "AppendEntries" or "RequestVote".
+
+    A crash inside a handler leaves several correct states, so this tracks all that fit the replies so far. Replies of
+    the other type rule out nothing, because one bug would otherwise be reported as two.
+    """
+    compacts, max_timeout = run.settings["MOST_ENTRIES"] < NO_COMPACTION, Timing.of(run.settings).max_timeout
+    replies = {(event.cause, event.dst, event.type): event.body for event in run.trace if event.kind == "send"}
+    states, result = {FollowerModel()}, inconclusive(f"n1 answered no {kind}.")
+    started_at, knows_leader = 0.0, False
+    for event, following in pairwise([*_scripted_events(run), None]):
+        if event is None or event.kind == "crash":
+            continue
+        if event.kind == "send":  # The node has started an election.
+            states = {state.in_term(event.body["term"])._replace(voted_for=STUDENT) for state in states}
+            continue
+        if event.kind == "restart":
+            started_at, knows_leader = event.at, False
+            continue
+        reply = replies.get((event.id, event.src, REPLY_TYPES[event.type]))
+        if reply is None and following is None:
+            break
+        knows_leader |= event.type == "AppendEntries"
+        may_be_sticky = event.type == "RequestVote" and (knows_leader or event.at <= started_at + max_timeout)
+        excused = {state for before in states for state in _sticky(before, event, reply, knows_leader) if may_be_sticky}
+        if reply is None and following and following.kind == "crash":
+            if kind == "RequestVote" and event.body.get("entries"):
+                break  # A bug in storing the log could now cause a wrong vote.
+            states = {state for before in states for state in _interrupted(before, event)}
+        elif event.type != kind:
+            states = {state for before in states for state in _successors(before, event)}
+        elif fitting := {state for before in states for state in _fitting(before, event, reply, compacts)}:
+            states, result = fitting, holds()
+        elif excused:
+            states = set()
+        else:
+            rule = requirements.for_task(_broken_rule(max(states), event, reply), run.settings)
+            return broken(_describe(max(states), event, reply), rule=rule)
+        states |= excused
+    return result
+
+
+def _scripted_events(run: Run) -> Iterator[Event]:
+    """Yield the crashes, restarts and vote requests of n1 and the script's messages to it, until it may be a leader."""
+    latest_timer = ""
+    for event in run.trace:
+        if event.node != STUDENT:
+            continue
+        is_scripted = event.kind == "deliver" and event.src not in run.classes
+        if (event.kind, event.type) == ("deliver", "Vote") or (is_scripted and event.type not in REPLY_TYPES):
+            return
+        if event.kind == "fire":
+            latest_timer = event.id
+        if event.kind == "crash" and event.cause == latest_timer:  # It may have stored a term that it never sent.
+            return
+        if is_scripted or event.kind in ("crash", "restart") or (event.kind, event.type) == ("send", "RequestVote"):
+            yield event
+
+
+def _sticky(before: FollowerModel, event: Event, reply: Body | None, knows_leader: bool) -> Iterator[FollowerModel]:
+    """Yield the states of a follower that turns down any candidate while it believes that a leader is alive.
+
+    This is leader stickiness (Ongaro 2014, section 4.2.3). A node that has just started may assume a leader, too.
+    """
+    for after in (before, before.in_term(event.body["term"])) if knows_leader else (before,):
+        if reply in (None, {"term": after.term, "granted": False}):
+            yield after
+
+
+def _handle(state: FollowerModel, event: Event) -> tuple[FollowerModel, Body]:
+    """Return the model's next state and its reply."""
+    body = event.body
+    if event.type == "RequestVote":
+        state, granted = state.vote(event.src, body["term"], body["last_log_index"], body["last_log_term"])
+        return state, {"term": state.term, "granted": granted}
+    previous, terms = body["prev_log_index"], [entry["term"] for entry in body["entries"]]
+    state, success = state.append(body["term"], body["leader_commit"], previous, body["prev_log_term"], terms)
+    index = previous + len(terms) if success else len(state.log)
+    return state, {"term": state.term, "success": success, "index": index}
+
+
+def _successors(before: FollowerModel, event: Event) -> Iterator[FollowerModel]:
+    """Yield the next state. A follower may also delete the conflicting entry that made the consistency check fail."""
+    after, reply = _handle(before, event)
+    yield after
+    if reply.get("success") is False and event.body["term"] == after.term:
+        yield after._replace(log=after.log[: event.body["prev_log_index"] - 1])
+
+
+def _fitting(before: FollowerModel, event: Event, reply: Body | None, compacts: bool) -> Iterator[FollowerModel]:
+    """Yield the states that a correct follower can have after this reply."""
+    after, expected = _handle(before, event)
+    is_stale, previous = event.body["term"] < before.term, event.body.get("prev_log_index", 0)
+    if reply == expected or (reply is None and (is_stale or expected.get("granted") is False)):
+        yield from _successors(before, event)
+    elif reply is not None and "index" in reply and {**reply, "index": expected.get("index")} == expected:
+        if not reply["success"] and (is_stale or max(previous, reply["index"]) <= len(before.log)):
+            yield from _successors(before, event)  # After a conflict, a lower index helps the leader to back up.
+        elif reply["success"] and compacts and previous < reply["index"] <= before.committed:
+            yield from (after, before.in_term(after.term))  # This can be the index of the follower's snapshot.
+
+
+def _interrupted(before: FollowerModel, event: Event) -> Iterator[FollowerModel]:
+    """Yield the states that a crash inside the handler can leave behind."""
+    for after in _successors(before, event):
+        shared = common_length(before.log, after.log)
+        logs = {log[:end] for log in (before.log, after.log) for end in range(shared, len(log) + 1)}
+        old_vote = before._replace(term=after.term)  # This only wastes the node's vote in one election.
+        for state, log in product((before, old_vote, before.in_term(after.term), after), logs):
+            yield state._replace(log=log, committed=min(after.committed, len(log)))
+
+
+def _broken_rule(state: FollowerModel, event: Event, reply: Body | None) -> Requirement:
+    """Return the rule that explains how a reply differs from the model's."""
+    expected, is_stale = _handle(state, event)[1], event.body["term"] < state.term
+    if reply is None:
+        return requirements.GRANTS_VOTE if event.type == "RequestVote" else requirements.ACKNOWLEDGES
+    if is_stale and (reply.get("granted") or reply.get("success")):
+        return (
+            requirements.REFUSES_STALE_CANDIDATE if event.type == "RequestVote" else requirements.REJECTS_STALE_LEADER
+        )
+    if reply["term"] != expected["term"]:
+        return requirements.CURRENT_TERM
+    if event.type == "AppendEntries":
+        return _broken_log_rule(event.body["prev_log_index"], reply, expected)
+    if expected["granted"]:
+        return requirements.GRANTS_VOTE
+    has_voted = state.in_term(event.body["term"]).voted_for not in ("", event.src)
+    return requirements.ONE_VOTE if has_voted else requirements.ELECTION_RESTRICTION
+
+
+def _broken_log_rule(previous: int, reply: Body, expected: Body) -> Requirement:
+    """Return the rule that an AppendReply with the correct term breaks."""
+    if reply["success"]:
+        return requirements.REPORTS_MATCH if expected["success"] else requirements.CHECKS_CONSISTENCY
+    if expected["success"]:
+        return requirements.KEEPS_ENTRIES if reply["index"] < previous else requirements.ACCEPTS_ENTRIES
+    return requirements.REPORTS_LAST_INDEX
+
+
+def _describe(state: FollowerModel, event: Event, reply: Body | None) -> str:
+    body = event.body
+    if event.type == "AppendEntries":
+        terms = [entry["term"] for entry in body["entries"]]
+        received = (
+            f"The leader of term {body['term']} sent {f'entries with the terms {terms}' if terms else 'no entries'} "
+            f"after (index {body['prev_log_index']}, term {body['prev_log_term']})."
+        )
+    else:
+        voted = " n1 had already voted in that term." if state.in_term(body["term"]).voted_for else ""
+        received = (
+            f"A candidate whose log ends at (index {body['last_log_index']}, term {body['last_log_term']}) requested a "
+            f"vote in term {body['term']}.{voted}"
+        )
+    actual, expected = (
+        ", ".join(f"{name}={value}" for name, value in fields.items()) if fields else "nothing"
+        for fields in (reply, _handle(state, event)[1])
+    )
+    return (
+        f"n1 was in term {state.term}, and its log entries had the terms {list(state.log)}. {received} "
+        f"n1 replied {actual}, but the correct reply is {expected}."
+    )
+
+
+# Liveness checks: whether a leader keeps replicating, and whether the final requests are answered.
+
+
+def delayed_arrivals(run: Run) -> list[Seconds]:
+    """Return the times at which messages arrived after more than one heartbeat interval."""
+    sent: dict[str | None, Seconds] = {event.id: event.at for event in run.trace if event.kind == "send"}
+    limit, arrivals = Timing.of(run.settings).heartbeat, (event for event in run.trace if event.kind == "deliver")
+    return [event.at for event in arrivals if event.at - sent.get(event.cause, event.at) > limit]
+
+
+def responsive(leadership: Leadership, begin: Seconds, end: Seconds) -> list[str]:
+    """Return the followers from which a leader received a reply in this interval."""
+    return [node for node, replies in leadership.replies.items() if any(begin <= reply.at <= end for reply in replies)]
+
+
+def _last_new_position(messages: list[Sent]) -> Seconds:
+    """Return when a leader last tried a new position in a follower's log, or backed up to one for the first time.
+
+    A leader that pipelines its entries passes each position twice: when it sends the entry, and when it backs up after
+    the entry was lost. Further visits are not progress, because a leader that is stuck in a cycle makes them forever.
+    """
+    tried: dict[int, Seconds] = {}
+    backed_up: dict[int, Seconds] = {}
+    for message in messages:
+        tried.setdefault(message.previous, message.at)
+    for earlier, message in pairwise(messages):
+        if message.previous < earlier.previous:
+            backed_up.setdefault(message.previous, message.at)
+    return max([*tried.values(), *backed_up.values()], default=0.0)
+
+
+def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
+    """Check that the leader has finished replicating, or is still making progress, after a fault-free interval."""
+    monitor, heartbeat = run.analysis(Monitor), Timing.of(run.settings).heartbeat
+    active = [leadership for leadership in monitor.leaderships.values() if leadership.began < end <= leadership.ended]
+    if not active:
+        return inconclusive("No node remained the leader for long enough.")
+    leadership = max(active, key=lambda leadership: leadership.term)
+    followers, matched = responsive(leadership, end - 5 * heartbeat, end), dict[str, int]()
+    last = committed = 0
+    progress_at = max(begin, leadership.began)
+    for node, messages in leadership.sent.items():
+        sent = [message for message in messages if message.at < end]
+        progress_at = max(progress_at, _last_new_position(sent))
+        for message in sent:
+            last, committed = max(last, message.end), max(committed, message.commit)
+        for reply in leadership.replies.get(node, ()):
+            if reply.at < end and reply.body["success"] and reply.body["index"] > matched.get(node, 0):
+                matched[node], progress_at = reply.body["index"], max(progress_at, reply.at)
+    problems = [
+        (requirements.CATCHES_UP, f"{node} had acknowledged only {matched.get(node, 0)} of its {last} entries.")
+        for node in followers
+        if matched.get(node, 0) < last
+    ]
+    has_majority = 2 * (len(followers) + 1) > len(run.classes)
+    if has_majority:
+        logged = [request for _, request in monitor.log.entries.values()]
+        missing = [event.body for event in leadership.requests if event.at <= begin and event.body not in logged]
+        for body in missing:
+            problem = f"it had not replicated request {body['number']} of {body['client']}."
+            problems.append(
+                (requirements.READS_THROUGH_LOG if body["value"] is None else requirements.REPLICATES_REQUESTS, problem)
+            )
+        if last in leadership.own_entries and committed < last:
+            problem = f"a majority stored entry {last}, but the announced commit index was {committed}."
+            problems.append((requirements.ANNOUNCES_COMMIT, problem))
+    if not problems:
+        return holds() if has_majority and last in leadership.own_entries else inconclusive("No entry was committed.")
+    if end - progress_at < REPLICATION_INTERVALS * heartbeat:
+        return inconclusive("The leader was still making progress when the run ended.")
+    requirement, problem = min(
+        problems, key=lambda pair: pair[0] is requirements.READS_THROUGH_LOG
+    )  # A bug comes first.
+    return broken(
+        f"{leadership.node} was the leader of term {leadership.term}. After {(end - progress_at) / heartbeat:.0f} "
+        f"heartbeat intervals without faults or progress, {problem}",
+        evidence=Span(progress_at - 3 * heartbeat, progress_at + 3 * heartbeat),
+        rule=requirements.for_task(requirement, run.settings),
+    )
+
+
+def check_availability(run: Run) -> CheckResult:
+    """Check that the auditor received a Reply each time that it tried all nodes, and that no follower was stuck."""
+    if run.audits:
+        rule = requirements.for_task(requirements.CONNECTED_MAJORITY_REPLIES, run.settings)
+        return requiring_a_read(rule.applied_to(available(run)), run)
+    attempts, size = [operation for operation in run.history if operation.client == AUDITOR], len(run.classes)
+    if run.settings.get("scripted"):  # Here, n1 is the leader, and its followers acknowledge everything at once.
+        deadline = REPLICATION_INTERVALS * Timing.of(run.settings).heartbeat
+        for attempt in attempts:
+            if attempt.outcome == "info" and (attempt.ended or 0.0) - attempt.began >= deadline:
+                return broken(
+                    f"n1 was the leader, and its followers were replying, but it ignored {attempt.request!r}.",
+                    rule=requirements.LEADER_REPLIES,
+                )
+        return inconclusive("No cluster was tested.")
+    if not attempts or 2 * len(run.down) >= size:
+        return inconclusive("No majority was running at the end of the run.")
+    began = attempts[0].began
+    healed = max(
+        [run.last_fault_at, *(at for at in delayed_arrivals(run) if at < began and "real" not in run.settings)]
+    )
+    if began - healed < RECOVERY_TIMEOUTS * Timing.of(run.settings).max_timeout:
+        return inconclusive("The run ended too soon after its last fault.")
+    result = inconclusive("None of the final reads returned a value.")
+    for start in range(0, len(attempts) - size + 1, size):
+        first, *_ = operations = attempts[start : start + size]
+        replies = [operation.reply for operation in operations if isinstance(operation.reply, Reply)]
+        if not replies:
+            since = f"{first.began - healed:.1f} s after the last fault"
+            return broken(
+                f"{since}, a client sent {first.request!r} to each node in turn and received no Reply.",
+                rule=requirements.for_task(requirements.MAJORITY_REPLIES, run.settings),
+            )
+        result = holds() if first.request.value is None and replies[0].value is not None else result
+    # A request just before the auditor's would interrupt the leader's quiet period.
+    quiet_since = max([healed, *(operation.ended or began for operation in run.history if operation.began < began)])
+    return first_broken(check_replication(run, quiet_since, began), result)
+
+
+# The situations that the trials aim at, and how to recognize each one in a run.
+
+
+def _has_voted(run: Run) -> bool:
+    return any(vote.src == STUDENT for vote in run.sent("Vote", granted=True))
+
+
+def _has_taken_over(run: Run) -> bool:
+    """Return whether n1 was already the leader when the first request arrived."""
+    requests = (operation for operation in run.history if isinstance(operation.request, Request))
+    first = next(requests, None)
+    leaderships = run.analysis(Monitor).leaderships.values()
+    return first is not None and any(leadership.began <= first.began < leadership.ended for leadership in leaderships)
+
+
+def _has_led_twice(run: Run) -> bool:
+    return len(run.analysis(Monitor).leaderships) >= 2
+
+
+def _has_led_after_overwrite(run: Run) -> bool:
+    """Return whether n1 led again after a later leader had replaced an entry that a follower acknowledged to n1."""
+    monitor = run.analysis(Monitor)
+    latest_term = max((term for _, term in monitor.leaderships), default=0)
+    for leadership in monitor.leaderships.values():
+        acknowledged = max(leadership.matched.values(), default=0)
+        if any(index <= acknowledged and leadership.term < term < latest_term for index, term in monitor.log.entries):
+            return True
+    return False
+
+
+def _has_received_snapshot(run: Run) -> bool:
+    return any(snapshot.dst == STUDENT for snapshot in run.sent("InstallSnapshot") if snapshot.src == RELAY)
+
+
+def _has_served_through_two_nodes(run: Run) -> bool:
+    return len({operation.node for operation in run.history if isinstance(operation.reply, Reply)}) >= 2
+
+
+VOTE_WITHOUT_LEADER = Aim("the node granted a vote when it knew of no leader", _has_voted)
+TAKEOVER = Aim("the follower became the leader before the final requests", _has_taken_over)
+SECOND_TERM = Aim("the node became the leader for a second time", _has_led_twice)
+REELECTION = Aim("the leader lost acknowledged entries and was elected again", _has_led_after_overwrite)
+SNAPSHOT_RECEIVED = Aim("a follower with a divergent log received a snapshot", _has_received_snapshot)
+LEADER_CHANGE = Aim("two different leaders answered requests", _has_served_through_two_nodes)

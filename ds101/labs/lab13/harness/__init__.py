@@ -1,1 +1,0 @@
-"""The nodes that surround a student's node in lab13."""

@@ -1,1 +1,0 @@
-"""The nodes of a trial, and the notebook's client."""

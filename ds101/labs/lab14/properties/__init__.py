@@ -1,1 +1,0 @@
-"""The graded properties, in one module per task."""
