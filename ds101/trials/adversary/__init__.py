@@ -1,12 +1,13 @@
 """An adversary for any replicated store that needs a majority. It knows nothing about the store's protocol.
 
-- service.py       `Service`, which describes the store's interface
-- generator.py     `Adversary`, which generates the trials
-- director.py      the tactics of one trial
-- style.py         how often one trial uses each tactic
-- crashes.py       the storage writes after which nodes crash
-- replays.py       the old messages that nodes receive again
-- clients.py       the requests that the clients choose
-- knowledge.py     what the adversary learns about the nodes from one trial to the next
-- availability.py  the check that a connected majority replies
+- service.py         `Service`, which describes the store's interface
+- generator.py       `Adversary`, which generates the trials
+- base_director.py   what all directors share
+- director.py        the tactics of one trial
+- style.py           how often one trial uses each tactic
+- crashes.py         the storage writes after which nodes crash
+- replays.py         the old messages that nodes receive again
+- clients.py         the requests that the clients choose
+- knowledge.py       what the adversary learns about the nodes from one trial to the next
+- availability.py    the check that a connected majority replies
 """

@@ -1,9 +1,9 @@
 """The tactics of one trial.
 
 Most bugs of a replicated store lose data only when the leader changes, and only if the next majority overlaps the last
-one in a single node. Faults at random times rarely arrange that, so a trial is instead a series of *reigns*. A reign
-connects a majority, usually a bare one, and lets one member take the lead. That member serves some requests, is cut
-off, and receives some more. A final *audit* reads the acknowledged writes through up to three other majorities.
+one in a single node. Faults at random times rarely arrange that, so a trial is instead a series of leaderships. Each
+one connects a majority, usually a bare one, and lets one member become the leader. It serves some requests, is
+isolated, and receives some more. A final *audit* reads the acknowledged writes through up to three other majorities.
 
 The director never looks at a node's attributes, its stored values or the fields of its messages. It favors a node by
 postponing the timers of all others, whatever those timers are for. To recognize a leader, it learns the *serving
@@ -19,7 +19,7 @@ from random import Random
 
 from ds101.simulation.crash_probe import CrashSite
 from ds101.simulation.envelope import Envelope
-from ds101.trials.adversary.clients import Clients
+from ds101.trials.adversary.base_director import MAX_STALLS, BaseDirector, Group
 from ds101.trials.adversary.crashes import Crashes
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type, replays_of_one_type, replays_since
@@ -39,38 +39,23 @@ from ds101.trials.script import (
 )
 from ds101.trials.script_player import Request, ScriptPlayer
 
-MAX_REQUESTS = 24  # No reign begins once the clients have made this many requests.
+MAX_REQUESTS = 24  # No leadership begins once the clients have made this many requests.
 CAMPAIGN_UNITS = 3.0  # A timer that tests a flag can take two periods to notice a silence, and a first try can fail.
 MAX_DUEL_ROUNDS = 3
 UNUSED_KEY = "probe"
-MAX_STALLS = 3  # Waiting for the deadline is slow, so later trials test only the safety of a store that keeps stalling.
-
-Group = tuple[str, ...]
 
 
-class Director:
-    """The adversary in one trial. It acts only by giving steps to the player.
-
-    Attributes:
-        observed: What this trial has shown about the nodes.
-    """
+class Director(BaseDirector):
+    """The director that finds the leader, and sends its requests there."""
 
     def __init__(self, service: Service, known: Knowledge, random: Random, player: ScriptPlayer) -> None:
-        self.observed = Knowledge(trials=1)
-        self._service, self._known, self._random, self._player = service, known, random, player
-        self._do = player.perform
-        self._style = draw_style(random)
-        self._clients = Clients(service, random, player)
-        self._nodes = tuple(service.names)
+        self._style = draw_style(random)  # This comes first, because the order of the draws fixes the trials.
+        super().__init__(service, known, random, player)
         self._crashes = Crashes(service.names, self._style.crash_sites, random, known, self.observed)
         self._majority = len(self._nodes) // 2 + 1
-        self._unit = service.unit
-        self._round_trip = 2 * service.latency[1]
         self._leaders: list[str] = []
-        self._victim = ""  # A node that has crashed inside a handler, which ends the current reign.
+        self._crashed_node = ""  # A node that has crashed inside a handler, which ends the current leadership.
         self._may_crash = False
-        self._sent: list[Envelope] = []  # A tactic clears this list to see what the nodes send next.
-        player.on_send = self._observe_send
         player.on_site = self._crashes_at
 
     def play(self) -> None:
@@ -80,21 +65,21 @@ class Director:
                 break
             self._may_crash = True
             if self._leaders and self._chance(self._style.duel):
-                self._duel()
+                self._simultaneous_elections()
             else:
-                self._reign()
+                self._leadership()
             self._may_crash = False
-            if self._victim:
-                self._examine_victim()
+            if self._crashed_node:
+                self._read_through_crashed_node()
         if self._style.ends_with_replay:
-            self._reign_with_replay()
+            self._leadership_with_replay()
         for number in range(self._random.choice((1, 2, 2, 3))):
             if not self._player.is_stalled:
                 self._audit(is_first=number == 0)
 
-    # Reigns
+    # Leaderships
 
-    def _reign(self) -> None:
+    def _leadership(self) -> None:
         favorite, group = self._next_majority()
         for node in self._nodes:
             # Recent leaders restart less often, because their stale beliefs also reveal bugs.
@@ -106,7 +91,7 @@ class Director:
         self._leaders.append(leader)
         phases = (self._meet_predecessor, self._finish_old_requests, self._serve, self._ask_predecessor, self._cut_off)
         for phase in phases:
-            if not self._victim:
+            if not self._crashed_node:
                 phase(leader, group)
 
     def _next_majority(self) -> tuple[str, Group]:
@@ -137,16 +122,16 @@ class Director:
         return (member, *others[: self._majority - 1])
 
     def _campaign(self, favorite: str, group: Group) -> str:
-        """Let one member take the lead, and return it. The favorite may be unable to, so others get a turn too."""
+        """Let one member become the leader, and return it. If the favorite cannot, the others' timers fire too."""
         deputy = self._random.choice([node for node in group if node != favorite])
         turns = [(favorite,), (deputy,), group]
         if not self._known.recognitions.usually_succeed or not self._serving_types():
-            # Such a leader shows itself only when it gets a request, so the deputy would depose the favorite unseen.
+            # Such a leader is recognized only by a request, so the deputy could replace the favorite unnoticed.
             return self._await_leader(turns[0]) or self._find_leader_by_request(favorite, group)
         leader = ""
         for candidates in turns:
             leader = self._await_leader(candidates)
-            if self._victim:
+            if self._crashed_node:
                 return leader or favorite
             if leader:
                 break
@@ -160,7 +145,7 @@ class Director:
 
     def _find_leader_by_request(self, favorite: str, group: Group) -> str:
         """Return the member that answers a read. A read can repair damage, so it is left out if any node can lead."""
-        if self._victim or self._known.probes.are_predictable or not self._known.trials:
+        if self._crashed_node or self._known.probes.are_predictable or not self._known.trials:
             return favorite
         probe = self._clients.read(favorite, UNUSED_KEY)
         self._do(AwaitReplies(self._unit / 2))
@@ -168,7 +153,7 @@ class Director:
         if probe.answered_at is None:
             self._await_leader(group)
         for node in group:
-            if probe.answered_at is None and not self._victim:
+            if probe.answered_at is None and not self._crashed_node:
                 self._clients.retry(node, probe)
                 self._do(AwaitReplies(self._unit / 2))
         return favorite if probe.answered_at is None else self._player.leader
@@ -199,7 +184,7 @@ class Director:
                 self._do(Wait(round(self._random.uniform(0.5, 2.5) * self._round_trip, 6)))
             else:
                 self._do(AwaitReplies(self._unit / 2))
-            if self._victim:
+            if self._crashed_node:
                 return
             if self._chance(0.2):  # A node that has fallen behind joins, and another one may leave.
                 group = self._bare_majority(leader) if self._chance(0.5) else self._nodes
@@ -228,9 +213,9 @@ class Director:
 
     # Other tactics
 
-    def _duel(self) -> None:
-        """Let two nodes campaign at the same instant, and let the voters restart and hear both of them again."""
-        self._spread_news(self._nodes)
+    def _simultaneous_elections(self) -> None:
+        """Let two nodes start an election at the same instant, restart the voters, and redeliver both requests."""
+        self._bring_up_to_date(self._nodes)
         rivals = self._all_except(self._leaders[-1])[:2]
         self._do(Lose(self._serving_types()))  # Otherwise, the loser would learn that the other one has won.
         self._sent.clear()
@@ -253,7 +238,7 @@ class Director:
             self._do(AwaitReplies(self._unit / 3))
             self._leaders.append(rival)
 
-    def _reign_with_replay(self) -> None:
+    def _leadership_with_replay(self) -> None:
         """Let a leader serve a few writes, and then deliver its messages again, while they still look current."""
         favorite, group = self._least_informed_majority()
         self._sent.clear()
@@ -275,19 +260,19 @@ class Director:
         self._do(Wait(2 * self._round_trip))
         self._do(Timers(()))
 
-    def _examine_victim(self) -> None:
+    def _read_through_crashed_node(self) -> None:
         """Restart a node that crashed inside a handler, and read through it before a later write can repair it."""
-        victim, self._victim = self._victim, ""
+        victim, self._crashed_node = self._crashed_node, ""
         self._restart_crashed_nodes()
         if self._chance(0.75):  # It can lead only if it is up to date.
-            self._spread_news((self._leaders[-1], victim))
+            self._bring_up_to_date((self._leaders[-1], victim))
         group = self._with_least_informed(victim)
         self._do(Connect(group))
         self._leaders.append(self._campaign(victim, group))
         self._clients.read_acknowledged_keys(self._leaders[-1])
         self._do(AwaitReplies(self._unit))
 
-    def _spread_news(self, group: Group) -> None:
+    def _bring_up_to_date(self, group: Group) -> None:
         """Let the latest leader bring these nodes up to date."""
         self._do(Connect(group))
         self._do(Timers((self._leaders[-1],)))
@@ -315,8 +300,7 @@ class Director:
         """Read the acknowledged writes through one majority, which must reply."""
         favorite, group = self._audited_majority(is_first)
         if self._chance(self._style.restart / 2):  # Now the replies can come only from storage.
-            for node in group:
-                self._do(Restart(node))
+            self._restart(group)
         self._do(Connect(group))
         if is_first:
             self._maybe_replay(group)
@@ -334,7 +318,7 @@ class Director:
     def _audited_majority(self, is_first: bool) -> tuple[str, Group]:
         """Choose the majority for one part of the audit, and the node that should lead it."""
         style, latest = self._style, self._leaders[-1]
-        if style.is_rivalry and self._chance(0.3):  # The rivals have the most to reconcile.
+        if style.is_rivalry and self._chance(0.3):  # The logs of the last two leaders differ the most.
             rivals = tuple(dict.fromkeys(self._leaders[-2:]))
             return rivals[0], (*rivals, *self._all_except(*rivals))[: self._majority]
         if is_first and style.ends_with_replay:
@@ -356,8 +340,7 @@ class Director:
     # Observations and random choices
 
     def _observe_send(self, envelope: Envelope, trigger: str) -> None:
-        self._sent.append(envelope)
-        self.observed.messages[envelope.type] += 1
+        super()._observe_send(envelope, trigger)
         if trigger and trigger not in self._nodes:
             self.observed.serving_types[envelope.type] = None
 
@@ -368,12 +351,9 @@ class Director:
         self._crashes.observe(node, site)
         # A crash can reveal a bug only if there is something to lose.
         if self._may_crash and self._player.has_replies and self._crashes.is_due(site):
-            self._victim = node
+            self._crashed_node = node
             return True
         return False
-
-    def _chance(self, probability: float) -> bool:
-        return self._random.random() < probability
 
     def _all_except(self, *excluded: str) -> Group:
         """Return the other nodes in random order."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
@@ -13,9 +13,8 @@ from ds101.labs.lab14.scenarios.systems import WINDOW, MoveStatus, administrator
 from ds101.simulation.crash_probe import CrashSite
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
-from ds101.trials.adversary.clients import Clients
+from ds101.trials.adversary.base_director import MAX_STALLS, BaseDirector, Group
 from ds101.trials.adversary.crashes import Crashes
-from ds101.trials.adversary.director import MAX_STALLS
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type
 from ds101.trials.script import (
@@ -25,7 +24,6 @@ from ds101.trials.script import (
     InsistInGroups,
     Lose,
     Redeliver,
-    Restart,
     Send,
     Timers,
     Wait,
@@ -45,28 +43,13 @@ class StalledError(Exception):
     """An audit has found the store unavailable, which ends the trial."""
 
 
-class BlindDirector(ABC):
-    """The adversary in one trial. It acts only by giving steps to the player.
-
-    Attributes:
-        observed: What this trial has shown about the nodes.
-    """
+class BlindDirector(BaseDirector):
+    """A director that sends each request to all members of a group, without knowing which one is the leader."""
 
     def __init__(self, service: Service, known: Knowledge, random: Random, player: ScriptPlayer) -> None:
-        self.observed = Knowledge(trials=1)
-        self._service = service
-        self._known = known
-        self._random = random
-        self._player = player
-        self._do = player.perform
-        self._nodes = tuple(service.names)
-        self._unit = service.unit
-        self._round_trip = 2 * service.latency[1]
-        self._clients = Clients(service, random, player)
-        self._sent: list[Envelope] = []  # A tactic clears this list to see what the nodes send next.
+        super().__init__(service, known, random, player)
         self._latest_send = 0  # The number of the event in which a node last sent a message.
         self._is_insisting = False  # No fault may begin meanwhile.
-        player.on_send = self._observe_send
 
     def play(self) -> None:
         """Direct the whole trial."""
@@ -98,7 +81,7 @@ class BlindDirector(ABC):
         return self._write(nodes, key)
 
     def _complete(self, request: Request, nodes: Sequence[str]) -> None:
-        """Give a request that was just sent a few chances to get its reply, without ending any fault."""
+        """Retry a request that was just sent a few times until it has a reply, without ending any fault."""
         self._do(AwaitReplies(self._unit / 3))
         for _ in range(MAX_ROUNDS):
             if request.answered_at is None:  # The group may be electing a leader.
@@ -131,10 +114,6 @@ class BlindDirector(ABC):
             self.observed.stalls += 1
             raise StalledError
 
-    def _restart(self, nodes: Iterable[str]) -> None:
-        for node in nodes:
-            self._do(Restart(node))
-
     def _restart_crashed_nodes(self) -> None:
         self._restart([node for node in self._nodes if self._player.world.condition(node) == "crashed"])
 
@@ -149,13 +128,9 @@ class BlindDirector(ABC):
         counts = Counter(sent.src for sent in self._sent if sent.dst in nodes)
         return max(nodes, key=lambda node: counts[node])
 
-    def _observe_send(self, envelope: Envelope, _trigger: str) -> None:
-        self._sent.append(envelope)
+    def _observe_send(self, envelope: Envelope, trigger: str) -> None:
+        super()._observe_send(envelope, trigger)
         self._latest_send = envelope.number
-        self.observed.messages[envelope.type] += 1
-
-    def _chance(self, probability: float) -> bool:
-        return self._random.random() < probability
 
     def _up_to(self, seconds: float) -> float:
         return round(self._random.uniform(0, seconds), 6)
@@ -164,14 +139,12 @@ class BlindDirector(ABC):
 # The adversary for the moments around a change of leader.
 #
 # An optimization such as a lease or a read index is wrong, if at all, only for a few milliseconds: just before the old
-# leader's rights end, or just after the new one's begin. A trial therefore cuts off the leader right after a reply, and
-# hurries its successors with requests. It then turns to the old leader again, which has not noticed anything.
+# leader's rights end, or just after the new one's begin. A trial therefore isolates the leader right after a reply,
+# and keeps retrying requests at the other nodes. It then sends requests to the old leader, which has noticed nothing.
 
 KEY = "x"  # Every reply shows the previous value, so even with one key, no later write hides a lost one.
-EAGER_ROUNDS = 4  # A client that hurries does not pause in its first rounds, because a takeover can be that fast.
+EAGER_ROUNDS = 4  # A client does not pause between its first retries, because a takeover can be that fast.
 LONG_ABSENCE_INTERVAL = 33  # One in this many trials is a long absence instead of a series of takeovers.
-
-Group = tuple[str, ...]
 
 
 class TakeoverDirector(BlindDirector):
@@ -183,7 +156,7 @@ class TakeoverDirector(BlindDirector):
             self._long_absence()
             return
         for _ in range(self._random.choice((1, 2, 2, 3))):
-            leader = self._reign(leader)
+            leader = self._leadership(leader)
             leader = self._takeover(leader)
         self._audit(self._majority_without(leader), [KEY])
 
@@ -206,7 +179,7 @@ class TakeoverDirector(BlindDirector):
         self._do(AwaitReplies(self._unit / 3))
         self._audit(survivors, [KEY])
 
-    def _reign(self, previous: str) -> str:
+    def _leadership(self, previous: str) -> str:
         """Complete a few writes, perhaps while some nodes fall behind, and return the node that seems to lead."""
         self._heal()
         leader = self._serve(self._nodes) or previous
@@ -233,7 +206,7 @@ class TakeoverDirector(BlindDirector):
         return "" if write.answered_at is None else self._busiest(group)
 
     def _takeover(self, leader: str) -> str:
-        """Let a majority replace the leader, attack both sides, and return the node that seems to lead now."""
+        """Let a majority replace the leader, send requests to both sides, and return the likely new leader."""
         successors = self._majority_without(leader)
         cut_at = self._latest_send
         types = tuple(dict.fromkeys(sent.type for sent in self._sent))
@@ -246,16 +219,16 @@ class TakeoverDirector(BlindDirector):
         if self._chance(0.5):
             self._read_early(successors, types)
         self._sent.clear()
-        self._hurry(self._write(successors, KEY), successors, types)
+        self._retry_eagerly(self._write(successors, KEY), successors, types)
         successor = self._player.leader if self._player.leader in successors else self._busiest(successors)
         if self._chance(0.7):
             self._read_at_predecessor(leader, cut_at)
         if self._chance(0.4):
-            self._bring_back(leader, [node for node in successors if node != successor])
+            self._reconnect_old_leader(leader, [node for node in successors if node != successor])
         return successor
 
     def _interrupt_election(self, leader: str, successors: Group) -> None:
-        """Hand the voters back to the old leader in the middle of an election, and then let the election finish."""
+        """Reconnect the voters to the old leader in the middle of an election, and then let the election finish."""
         self._read(successors, KEY)  # Some designs suspect the leader only when a client turns to another node.
         for _ in range(self._random.choice((1, 2, 3))):
             self._do(AwaitLeader(2 * self._unit, successors, tuple(self._known.messages)))
@@ -263,7 +236,7 @@ class TakeoverDirector(BlindDirector):
         if candidate not in successors:
             return
         latest = self._latest_send
-        self._bring_back(leader, [node for node in successors if node != candidate])
+        self._reconnect_old_leader(leader, [node for node in successors if node != candidate])
         self._do(Connect(successors))
         for node in successors:
             self._replay_latest(node, successors, until=latest)
@@ -273,10 +246,10 @@ class TakeoverDirector(BlindDirector):
         """Read at the new leader before it has found out what its predecessor committed."""
         if types and self._chance(0.5):  # One step of replication fails, while a lease may still be granted.
             self._do(Lose((self._random.choice(types),)))
-        self._hurry(self._read(successors, KEY), successors, types)
+        self._retry_eagerly(self._read(successors, KEY), successors, types)
         self._do(Lose(()))
 
-    def _hurry(self, request: Request, nodes: Group, types: tuple[str, ...]) -> None:
+    def _retry_eagerly(self, request: Request, nodes: Group, types: tuple[str, ...]) -> None:
         """Retry a request that was just sent, and in particular as soon as a node begins to act as the leader."""
         give_up_at = self._player.world.now + 2 * self._unit
         rounds = 0
@@ -296,7 +269,7 @@ class TakeoverDirector(BlindDirector):
         self._read([leader], KEY)
         self._do(Wait(self._round_trip))
 
-    def _bring_back(self, leader: str, voters: Sequence[str]) -> None:
+    def _reconnect_old_leader(self, leader: str, voters: Sequence[str]) -> None:
         """Restart the voters, and let the old leader try to commit a write with them."""
         self._do(Timers(()))
         self._do(Connect((leader, *voters)))
@@ -453,7 +426,7 @@ class ShardDirector(BlindDirector):
             self._audit_shard(other)
 
     def _examine(self, shard: int, source: str) -> None:
-        """Write at the new owner, and then try to bring back the past."""
+        """Write at the new owner, and then repeat old requests and redeliver old messages."""
         if self._chance(0.4):  # Any of these replies may have been lost.
             self._repeat(list(self._player.latest.values())[-2 * REPEATED_REQUESTS :])
         if self._chance(0.25):  # The reply to a move promises that the source is no longer needed.
@@ -477,7 +450,7 @@ class ShardDirector(BlindDirector):
             self._heal()
 
     def _finish_move(self, shard: int) -> bool:
-        """Insist on the shard's latest move if that has no reply yet, and return whether it has one now."""
+        """Retry the shard's latest move until the deadline if it has no reply, and return whether it has one now."""
         if self._is_moving(shard):
             self._insist(self._moves[shard][-1:], self._members(self._responsible(shard)))
             self._heal()
