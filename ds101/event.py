@@ -22,6 +22,8 @@ OUTCOMES = ("ok", "fail", "info")  # The kinds of event that end an operation.
 TRIGGERS = ("start", "restart", "deliver", "fire")  # The kinds of event that make a node run a handler.
 RECONSTRUCTED = "reconstructed"  # The detail of a send that was inferred from its delivery, because the sender crashed.
 LATE = "late"  # The detail of a "fire" event whose timer a simulation has postponed.
+KILLED = "SIGKILL"  # The beginning of the detail of an injected crash.
+IGNORED = "ignored: "  # The beginning of the log line for a message that a lab's harness ignored.
 NOT_KEPT = "(not kept)"  # In a cluster, this key replaces the fields in the body of a long message.
 MAX_LISTED = 60  # The most names that an error message lists in full.
 
@@ -56,6 +58,51 @@ class Event:
     type: str = ""
     body: Mapping[str, Any] = field(default_factory=dict)
     detail: str = ""
+
+    # Stored traces fix the wording of `detail`, so every fact that it encodes is read here.
+
+    @property
+    def is_injected_crash(self) -> bool:
+        """Whether this is a crash that a fault caused, as opposed to an exception."""
+        return self.kind == "crash" and self.detail.startswith(KILLED)
+
+    @property
+    def crash_point(self) -> str:
+        """The place of an injected crash, such as "during Put". It is empty for a crash between two handlers."""
+        return self.detail.removeprefix(KILLED).strip() if self.is_injected_crash else ""
+
+    @property
+    def is_crash_in_handler(self) -> bool:
+        """Whether this is an injected crash that came after a handler had begun."""
+        return self.crash_point.startswith(("during", "after"))
+
+    @property
+    def is_reconstructed(self) -> bool:
+        """Whether this is a send that was inferred from its delivery, because the sender crashed."""
+        return self.kind == "send" and self.detail == RECONSTRUCTED
+
+    @property
+    def is_late(self) -> bool:
+        """Whether this is the firing of a timer that a simulation has postponed."""
+        return self.kind == "fire" and self.detail == LATE
+
+    @property
+    def is_partition_drop(self) -> bool:
+        """Whether this is the loss of a message at a partition."""
+        return self.kind == "drop" and self.detail == "partition"
+
+    @property
+    def is_targeted_drop(self) -> bool:
+        """Whether this is the loss of a message that a call of `drop` selected."""
+        return self.kind == "drop" and self.detail == "chosen"
+
+    @property
+    def ignored_message(self) -> tuple[str, str] | None:
+        """The type and the receiver of the message, if this is a log line that says that a harness ignored one."""
+        if self.kind != "log" or not self.detail.startswith(IGNORED):
+            return None
+        type_name, _, receiver = self.detail.removeprefix(IGNORED).partition(" to ")
+        return type_name, receiver
 
     def __repr__(self) -> str:
         where = f"{self.src} → {self.dst}" if self.src or self.dst else self.node

@@ -92,7 +92,7 @@ class TraceCollector:
         events += drops_from_crashes(events)
         events = with_clocks(events)
         kept, older = events[-self.limit :], events[: -self.limit]
-        cut += sum(event.detail != RECONSTRUCTED for event in older)
+        cut += sum(not event.is_reconstructed for event in older)
         clients = sorted({event.node for event in kept} - set(nodes) - {""})
         return Trace(kept, [*nodes, *clients], cut)
 

@@ -119,7 +119,7 @@ def _details(recording: Recording, lead: Lead) -> Iterator[tuple[str, str]]:
         "Logged": [_short(event.detail) for event in effects if event.kind == "log"],
         "Printed": [_short(line) for line in step.printed.splitlines()],
         "Raised": [_short(event.detail) for event in effects if event.kind == "error"],
-        "Crashed": [_short(event.detail) for event in effects if event.kind == "crash" and "SIGKILL" in event.detail],
+        "Crashed": [_short(event.detail) for event in effects if event.is_injected_crash],
     }
     for label, entries in details.items():
         limit = MAX_NOTES if label == "Logged" else MAX_DETAILS

@@ -192,7 +192,7 @@ class _Encoder:
             timer = self._clip(call_text(event.type, event.body))
             return {"trigger": self._text(stop.step.trigger), "origin": run.stop_of[cause.id], "timer": timer}
         if event.kind == "crash":
-            return {"isMidStep": event.detail.startswith(("SIGKILL during", "SIGKILL after"))}
+            return {"isMidStep": event.is_crash_in_handler}
         if event.kind in ("fail", "info") and cause:
             return {"trigger": self._text(cause.detail), "origin": run.stop_of[cause.id]}
         return {}

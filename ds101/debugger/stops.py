@@ -88,7 +88,7 @@ def _title(event: Event, links: Mapping[str, Event]) -> str:
         case "fire":
             return f"{node}'s timer {event.type} fires"
         case "crash":
-            return f"{node} crashes{_because(event.detail.removeprefix('SIGKILL').strip())}"
+            return f"{node} crashes{_because(event.crash_point if event.is_injected_crash else event.detail)}"
         case "skew":
             return f"{node}'s clock is changed{_because(format_skew(event.body))}"
         case "invoke":

@@ -7,7 +7,7 @@ from itertools import takewhile
 from operator import attrgetter
 
 from ds101.draw.diagram import OTHERS, DiagramModel, MessagePath, Step
-from ds101.event import RECONSTRUCTED, Event, Events, base_name
+from ds101.event import Event, Events, base_name
 from ds101.event_pairs import fault_intervals
 from ds101.gc_pause import gc_paused
 
@@ -195,7 +195,7 @@ class _Builder:
         step = self._add_consequence(event, self._lane_at[event.src])
         message_path = self._new_path(event)
         message_path.tail, message_path.sent_at = step, event.at
-        message_path.reconstructed = event.detail == RECONSTRUCTED
+        message_path.reconstructed = event.is_reconstructed
         step.departures.append(message_path)
         self.message_paths.append(message_path)
         self.paths_by_send[event.id] = [message_path]

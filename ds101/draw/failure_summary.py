@@ -133,7 +133,7 @@ def _lines(items: Sequence[Item], model: DiagramModel) -> list[Line]:
 def _tidied(lines: Sequence[Line], model: DiagramModel) -> list[Line]:
     """Merge each crash into the restart that follows at once, and omit the initial values of a quiet start."""
     quiet_starts = {step.head.id for step in model.steps if is_quiet_start(step)}
-    kills = {step.head.id for step in model.steps if step.head.detail == "SIGKILL"}
+    kills = {step.head.id for step in model.steps if step.head.is_injected_crash and not step.head.crash_point}
     tidied: list[Line] = []
     for line in lines:
         if line.step in quiet_starts:

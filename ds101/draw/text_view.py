@@ -14,7 +14,7 @@ from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.notes import describe_event, format_cause, format_skew, format_world_event
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item, bounded, select
-from ds101.event import LATE, Event, Events
+from ds101.event import Event, Events
 from ds101.gc_pause import gc_paused
 from ds101.text import call_text, counted, duration, plain, truncate
 
@@ -180,7 +180,7 @@ def _step_lines(step: Step, shown: set[int], model: DiagramModel) -> Iterator[Li
     for event in step.events if lane else ():
         if event.kind == "fire":
             timer = call_text(event.type, event.body).removesuffix("()")
-            verb = "fires late" if event.detail == LATE else "fires"
+            verb = "fires late" if event.is_late else "fires"
             yield Line(lane, f"timer {timer} {verb}", event.at, kind="fire")
         elif event.kind in OWN_LINE or (event.kind in ("send", "invoke") and describe_event(event, step)):
             yield Line(lane, _describe_local_event(event, step), event.at, kind=event.kind)

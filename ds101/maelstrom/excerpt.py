@@ -179,7 +179,7 @@ def _faults(trace: Trace, nodes: Collection[str], shown: Sequence[Event]) -> lis
     """Return the beginnings and ends of the faults that bear on the events that are shown."""
     times = [event.at for event in shown]
     sent_at = {end.id: send.at for send, end in messages(shown)}
-    drops = [event for event in shown if event.kind == "drop" and event.detail == "partition"]
+    drops = [event for event in shown if event.is_partition_drop]
     visible = {*nodes, *(node for drop in drops for node in (drop.src, drop.dst))}
     # A crash erases state, so it matters anywhere between two operations, or before an operation that stands alone.
     since = min(times) if sum(event.kind == "invoke" for event in shown) > 1 else -inf

@@ -179,9 +179,9 @@ def _request_types(operations: Iterable[Operation]) -> tuple[str, ...]:
 
 def _injected_fault(event: Event) -> FaultKindName | None:
     """Return the kind of fault that an event shows, if any. A crash by an exception was not injected."""
-    if event.kind == "crash" and event.detail.startswith("SIGKILL"):
-        return FaultKindName.CRASH if event.detail == "SIGKILL" else FaultKindName.CRASH_IN_HANDLER
-    if event.kind == "drop" and event.detail == "chosen":
+    if event.is_injected_crash:
+        return FaultKindName.CRASH_IN_HANDLER if event.crash_point else FaultKindName.CRASH
+    if event.is_targeted_drop:
         return FaultKindName.DROP
     return EVENT_KINDS.get(event.kind)
 
@@ -189,7 +189,7 @@ def _injected_fault(event: Event) -> FaultKindName | None:
 def _affects_message(run: Run, kind: str) -> bool:
     """Return whether a partition blocked a message, or whether a message was sent over a faulty link."""
     if kind == FaultKindName.PARTITION:
-        return any(event.kind == "drop" and event.detail == "partition" for event in run.trace)
+        return any(event.is_partition_drop for event in run.trace)
     active: dict[str, LinkFault] = {}
     for event in run.trace:
         if event.kind == "link":

@@ -26,7 +26,7 @@ LATE_USE_CHANCE = 0.5  # A further client arrives near the end of the outage, wh
 LATE_USE = 0.8  # The share of the outage that has passed by then.
 
 
-class Step(NamedTuple):
+class ProtocolStep(NamedTuple):
     """A step of a protocol: the type of a message, and that of the message or timer whose handler sent it."""
 
     message: str
@@ -47,8 +47,8 @@ class OutageSearch:
 
     def __init__(self, random: Random) -> None:
         self._random = random
-        self._examples: dict[Step, list[Example]] = {}
-        self._tries = Counter[Step]()
+        self._examples: dict[ProtocolStep, list[Example]] = {}
+        self._tries = Counter[ProtocolStep]()
         self._latest: Trial | None = None
 
     def observe(self, system: System, trial: Trial, run: Run) -> None:
@@ -85,7 +85,7 @@ class OutageSearch:
         return trial
 
 
-def _messages(system: System, trial: Trial, run: Run) -> Iterator[tuple[Step, Example]]:
+def _messages(system: System, trial: Trial, run: Run) -> Iterator[tuple[ProtocolStep, Example]]:
     """Yield the delivered messages that the system permits a fault to interrupt."""
     events = {event.id: event for event in run.trace if event.at <= trial.seconds}
     for delivery in events.values():
@@ -96,7 +96,7 @@ def _messages(system: System, trial: Trial, run: Run) -> Iterator[tuple[Step, Ex
         at = round((send.at + delivery.at) / 2, 6)
         if at >= system.warm_up and _fault_types(system, ends):
             cause = events.get(send.cause or "")
-            yield Step(send.type, cause.type if cause else ""), Example(system, trial, ends, at)
+            yield ProtocolStep(send.type, cause.type if cause else ""), Example(system, trial, ends, at)
 
 
 def _fault_types(system: System, ends: tuple[str, str]) -> list[FaultType]:

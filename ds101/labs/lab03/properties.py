@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import chain
 
 from ds101.checks.result import CheckResult, Requirement, holds, inconclusive
-from ds101.event import LATE, Event
+from ds101.event import Event
 from ds101.labs.lab03.analysis import requirements
 from ds101.labs.lab03.analysis.checks import (
     NO_INDIRECT_PROBE,
@@ -329,7 +329,7 @@ def _rounds(run: Run) -> list[tuple[Event, Event]]:
         timer = handler.trigger
         for ping in handler.sent("Ping") if timer.kind == "fire" else ():
             first, latest[timer.node] = latest.get(timer.node), ping
-            if first is None or timer.detail == LATE:
+            if first is None or timer.is_late:
                 continue
             if set_at.get(timer.cause) == first.at and run.faults.runs(timer.node, first.at, ping.at):
                 rounds.append((first, ping))

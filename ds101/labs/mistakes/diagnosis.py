@@ -13,7 +13,6 @@ from ds101.labs.mistakes.finding import FINDINGS, Finding, Symptom
 from ds101.labs.mistakes.inspection import blocking_call, findings_in
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Lab, Parts, Property
-from ds101.labs.stages.extra_messages import IGNORED
 from ds101.model.code_transfer import walk
 from ds101.model.node import Node
 from ds101.trace import Trace
@@ -151,8 +150,8 @@ def _explains_crash(finding: Finding, crash: Crash) -> bool:
 
 def _is_unrecognized(kind: str, event: Event) -> bool:
     """Return whether an event sends a message of this type to a receiver that knows only the lab's class."""
-    if event.kind == "log":
-        return event.detail.startswith(f"{IGNORED}{kind} ")
+    if event.ignored_message:
+        return event.ignored_message[0] == kind
     return event.kind == "send" and event.type == kind and is_client(event.dst)
 
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass, fields, replace
 from functools import cached_property
 from typing import Any
 
-from ds101.event import NOT_KEPT, Event
+from ds101.event import IGNORED, NOT_KEPT, Event
 from ds101.explorer import View
 from ds101.model.messages import Message, body_of, decode_body
 from ds101.model.node import Node, handler_for
@@ -29,7 +29,6 @@ from ds101.world.handler_run import NodeContext
 
 ROUTER = "__ds101_router__"  # The class attribute that `NodeContext.send` looks for.
 NOT_EXTENDED = "_subclasses_are_new_types"  # A given type sets this if its subclasses never count as that type.
-IGNORED = "ignored: "  # The beginning of the log line for an ignored message.
 
 
 @dataclass(frozen=True)
@@ -156,8 +155,8 @@ def extended_types(
 def ignored_note(trace: Trace) -> str:
     """Return a note about the first message that the harness ignored in a run, or an empty string if there is none."""
     for event in trace:
-        if event.kind == "log" and event.detail.startswith(IGNORED):
-            kind, _, receiver = event.detail.removeprefix(IGNORED).partition(" to ")
+        if event.ignored_message:
+            kind, receiver = event.ignored_message
             return (
                 f"{receiver} ignored the {kind} from {event.node}. The course's nodes and clients respond only to the "
                 "messages that the lab lists for them. Other messages are allowed, but they get no reply."

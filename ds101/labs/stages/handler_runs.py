@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ds101.event import TRIGGERS, Event
-from ds101.labs.stages.extra_messages import IGNORED
 from ds101.trials import Run
 
 
@@ -29,7 +28,7 @@ def handler_runs(run: Run) -> list[HandlerRun]:
             handlers[event.id] = HandlerRun(event, [])
         elif event.kind == "send" and event.cause in handlers:
             handlers[event.cause].sends.append(event)
-        elif event.kind == "log" and event.detail.startswith(IGNORED) and event.cause in handlers:
-            kind, _, receiver = event.detail.removeprefix(IGNORED).partition(" to ")
+        elif event.kind == "log" and event.ignored_message and event.cause in handlers:
+            kind, receiver = event.ignored_message
             handlers[event.cause].sends.append(replace(event, kind="send", type=kind, src=event.node, dst=receiver))
     return list(handlers.values())
