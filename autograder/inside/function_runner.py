@@ -9,7 +9,7 @@ import pickle
 from contextlib import redirect_stdout
 from typing import Any
 
-from autograder.inside.protocol import Call, Raised, Returned, Run
+from autograder.inside.protocol import Call, CallCourseFunction, Raised, Returned
 from autograder.inside.solution import Solution
 from ds101.canonical.binary import from_bytes, snapshot, to_bytes
 from ds101.explorer.hash_perturbation import perturbed_hashes
@@ -58,7 +58,7 @@ def to_builtin(value: Any) -> Any:
     return str.__str__(value) if isinstance(value, str) else value
 
 
-def run_function(solution: Solution, run: Run) -> Returned | Raised:
+def run_function(solution: Solution, run: CallCourseFunction) -> Returned | Raised:
     """Call one of the course's own functions, with the student's parts as its first arguments."""
     from ds101.labs.isolated_call import make_portable  # A node's sandbox starts faster without this import.
 

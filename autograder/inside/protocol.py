@@ -112,7 +112,7 @@ class Call(Frame, tag=True):
     keeps_order: bool = True
 
 
-class Run(Frame, tag=True):
+class CallCourseFunction(Frame, tag=True):
     """A request to call one of the course's own functions, with the student's parts as its first arguments."""
 
     function: str  # module:name
@@ -121,7 +121,7 @@ class Run(Frame, tag=True):
     quiet: bool = True
 
 
-Request = Hello | Describe | HandleEvent | State | Show | RandomReply | Call | Run
+Request = Hello | Describe | HandleEvent | State | Show | RandomReply | Call | CallCourseFunction
 
 
 class Raised(Frame, tag=True):

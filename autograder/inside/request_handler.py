@@ -10,6 +10,7 @@ from autograder.inside.function_runner import call_part, run_function
 from autograder.inside.node_runner import Incarnation, run_from_state, show
 from autograder.inside.protocol import (
     Call,
+    CallCourseFunction,
     Describe,
     Done,
     HandleEvent,
@@ -19,7 +20,6 @@ from autograder.inside.protocol import (
     Ready,
     Reply,
     Request,
-    Run,
     Show,
     State,
     pack,
@@ -90,7 +90,7 @@ class RequestHandler:
                 return show(request.state)
             case Call():
                 return call_part(self.solution, request)
-            case Run():
+            case CallCourseFunction():
                 return run_function(self.solution, request)
             case Describe():
                 return self.solution.describe()

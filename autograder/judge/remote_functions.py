@@ -7,9 +7,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from autograder.inside.protocol import CallCourseFunction
 from autograder.inside.protocol import Raised as RaisedInside
 from autograder.inside.protocol import Returned as ReturnedInside
-from autograder.inside.protocol import Run
 from autograder.judge.connection import HANDLER_TIMEOUT, STARTUP_TIMEOUT, Connection, socket_path
 from autograder.judge.connection_cache import connect_for_calls
 from autograder.judge.errors import HandlerStuck, ProtocolError, SandboxExited, SandboxLost, to_local_error
@@ -53,7 +53,7 @@ class SandboxRunner:
             return Returned((measure() - before, *outcome.value[1:]))
         return outcome
 
-    def _run(self, function: Any, arguments: tuple[Any, ...]) -> Run:
+    def _run(self, function: Any, arguments: tuple[Any, ...]) -> CallCourseFunction:
         """Build the request for a call. A direct call to the part goes through the trivial wrapper `itself`."""
         is_course_function = getattr(function, "__module__", "").startswith("ds101.") and not hasattr(
             function, "__ds101_runner__"
@@ -63,7 +63,7 @@ class SandboxRunner:
             if is_course_function
             else "autograder.inside.function_runner:itself"
         )
-        return Run(name, (self.part,), pickle.dumps(arguments))
+        return CallCourseFunction(name, (self.part,), pickle.dumps(arguments))
 
     def spawn(self, function: Any, arguments: tuple[Any, ...], name: str) -> SandboxedProcess:
         """Start a sandboxed process that runs the function with the part as its first argument."""
@@ -87,7 +87,7 @@ def to_outcome(raised: RaisedInside) -> Raised:
 class SandboxedProcess:
     """The subset of `ds101.processes.Process` that `hosted` and its callers need, for a process in a sandbox."""
 
-    def __init__(self, connection: Connection, run: Run, name: str) -> None:
+    def __init__(self, connection: Connection, run: CallCourseFunction, name: str) -> None:
         self.name, self.connection = name, connection
         self.exit_code: int | None = None
         connection.send(run)

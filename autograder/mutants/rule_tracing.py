@@ -41,7 +41,7 @@ class RuleTracer:
         self.broken: set[str] = set()
         self._rules = rules_of(lab)
         self._latest_site: tuple[str, ...] = ()
-        self._reported = defaultdict[str, set[str]](set)  # The sites, flags and `Rule` members behind each headline.
+        self._reported = defaultdict[str, set[str]](set)  # The sites, flags and rule groups behind each headline.
         self._passed = defaultdict[str, set[str]](set)  # The functions that returned each headline's result.
         self._described = defaultdict[str, set[str]](set)  # The site and function that wrote each piece of a headline.
 

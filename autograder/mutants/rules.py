@@ -7,8 +7,8 @@ There are two kinds of rule. Neither is named after a line number or a message, 
   a site. Its name is that of its function, followed by the constants of the requirements that it names, or else by
   the word "violation". Sites that would have the same name are numbered.
 - A *clause* belongs to one property. It is the property's check as a whole, or something that the check or its
-  `model_check` option names in order to use certain sites: a function, a member of the enumeration `Rule`, or a flag
-  set to True.
+  `model_check` option names in order to use certain sites: a function, a member of the enumeration `RuleGroup`, or a
+  flag set to True.
 
 >>> [rule for rule in rules_of("lab09").names if rule.startswith("durability")]
 ['durability', 'durability > verdict', 'durability > lost_writes']
@@ -32,7 +32,8 @@ from ds101.labs.specification import Property, find_lab
 
 MODEL_CHECKER = "model checker"
 MAX_MESSAGE = 70  # The number of characters of a site's message that its former name includes.
-REQUIREMENT_CLASSES = ("Requirement", "Rule", "RuledOut")
+REQUIREMENT_CLASSES = ("Requirement", "RequirementByTask", "RuledOut")
+GROUP_CLASSES = ("RuleGroup", "Rule")  # An instructor's lab may use the name from release 1.0.0.
 
 
 @dataclass(frozen=True)
@@ -243,8 +244,8 @@ def _clauses(prop: Property, functions: list[_Function], selectable: set[str]) -
     variables = {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
     for node in nodes:
         match node:
-            case ast.Attribute(ast.Name("Rule"), member):
-                yield clause(prop.title, f"Rule.{member}")
+            case ast.Attribute(ast.Name(group), member) if group in GROUP_CLASSES:
+                yield clause(prop.title, f"{group}.{member}")
             case ast.Name(name) if name in variables:
                 continue
             case ast.Name(name) | ast.Attribute(_, name) | ast.keyword(str(name), ast.Constant(True)):

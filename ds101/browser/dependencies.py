@@ -26,7 +26,7 @@ class Names(NamedTuple):
     binds: frozenset[str]
 
 
-class Step(TypedDict):
+class PlannedCell(TypedDict):
     """A cell to run, with the indexes of the cells that it needs directly and the names that it binds."""
 
     index: int
@@ -63,7 +63,7 @@ def _loads(instruction: dis.Instruction) -> Iterator[str]:
             yield from _loads(nested)
 
 
-def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[Step]:
+def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[PlannedCell]:
     """Return the steps that run the last cell: the cells that it needs, in order, and then the cell itself.
 
     Args:
@@ -77,7 +77,7 @@ def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[Step]:
         if original != sources[index]:
             binds[index] |= names_in(original).binds
 
-    steps: dict[int, Step] = {}
+    steps: dict[int, PlannedCell] = {}
     pending = [len(sources) - 1]
     while pending:
         index = pending.pop()
@@ -90,6 +90,6 @@ def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[Step]:
                 needs.add(earlier[-1])
             elif name not in binds[index]:
                 pending += binders[-1:]  # A function can use a name that a later cell binds.
-        steps[index] = Step(index=index, needs=sorted(needs), binds=sorted(binds[index]))
+        steps[index] = PlannedCell(index=index, needs=sorted(needs), binds=sorted(binds[index]))
         pending += needs
     return [steps[index] for index in sorted(steps)]

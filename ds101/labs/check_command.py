@@ -11,7 +11,7 @@ from pathlib import Path
 from ds101.console import printable
 from ds101.errors import Mistake
 from ds101.labs.checking.api import Task, select, with_replay_line
-from ds101.labs.checking.checker import Checker, Step
+from ds101.labs.checking.checker import Checker, PartialReport
 from ds101.labs.checking.export_solution import serialize_solution
 from ds101.labs.checking.saved_counterexamples import SavedCounterexamples
 from ds101.labs.course_points import configured_points, using_points
@@ -114,7 +114,7 @@ def _write_debugger(report: Report, path: Path) -> None:
 
 def _combined_reports(
     loader: Loader, earlier: Report, wanted: tuple[Property, ...], effort: Effort, saved: SavedCounterexamples
-) -> Generator[Step, None, None]:
+) -> Generator[PartialReport, None, None]:
     """Yield the partial reports on all tasks so far, and finally the complete report paired with None."""
     if not effort.replay:
         earlier = yield from _saved_failure(loader.copy(), earlier, wanted, effort, saved)
@@ -141,7 +141,7 @@ def _combined_reports(
 
 def _saved_failure(
     loader: Loader, empty: Report, wanted: tuple[Property, ...], effort: Effort, saved: SavedCounterexamples
-) -> Generator[Step, None, Report]:
+) -> Generator[PartialReport, None, Report]:
     """Look for an unfixed bug in a later task, which would otherwise wait for the whole check of the earlier ones.
 
     This takes a separate pass through the file, because each task must be checked before the next cells run.

@@ -8,14 +8,14 @@ from operator import eq, le
 
 from autograder.exam.misconception import Misconception
 from autograder.exam.question import NONE, subset
-from autograder.exam.questions.clocks import EVENTS, NODES, Run
+from autograder.exam.questions.clocks import EVENTS, NODES, Execution
 
 
-def _drawn_above(run: Run, event: str) -> tuple[int, ...]:
+def _drawn_above(run: Execution, event: str) -> tuple[int, ...]:
     return tuple(sum(other <= event for other in run.events_of(node)) for node in NODES)
 
 
-def _lamport_without_tick(run: Run, event: str) -> int:
+def _lamport_without_tick(run: Execution, event: str) -> int:
     sends = {receipt: send for send, receipt in run.messages}
     clocks, stamps = dict.fromkeys(NODES, 0), dict.fromkeys(EVENTS, 0)
     for current in EVENTS:
@@ -25,7 +25,7 @@ def _lamport_without_tick(run: Run, event: str) -> int:
     return stamps[event]
 
 
-def _vector_of_direct_messages(run: Run, event: str) -> tuple[int, ...]:
+def _vector_of_direct_messages(run: Execution, event: str) -> tuple[int, ...]:
     heard = [send for send, receipt in run.messages if run.node[receipt] == run.node[event] and receipt <= event]
     return tuple(
         max((run.events_of(node).index(known) + 1 for known in (*heard, event) if run.node[known] == node), default=0)
@@ -33,15 +33,15 @@ def _vector_of_direct_messages(run: Run, event: str) -> tuple[int, ...]:
     )
 
 
-def _vector_of_sends(run: Run, event: str) -> tuple[int, ...]:
+def _vector_of_sends(run: Execution, event: str) -> tuple[int, ...]:
     return tuple(sum(send in known for send, _ in run.messages) for known in run.known(event))
 
 
-def _elsewhere(run: Run, event: str) -> set[str]:
+def _elsewhere(run: Execution, event: str) -> set[str]:
     return {other for other in EVENTS if run.node[other] != run.node[event]}
 
 
-def _cuts_where(allows: Callable[[bool, bool], bool], run: Run, cuts: Mapping[str, Sequence[str]]) -> str:
+def _cuts_where(allows: Callable[[bool, bool], bool], run: Execution, cuts: Mapping[str, Sequence[str]]) -> str:
     """Select the cuts in which every message satisfies `allows(send is included, receipt is included)`."""
 
     def includes(cut: Sequence[str], event: str) -> bool:

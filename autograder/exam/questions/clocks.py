@@ -55,7 +55,7 @@ class Sender(Node):
 
 
 @dataclass(frozen=True)
-class Run:
+class Execution:
     """Each event's node, the (send, receipt) pairs, and the events that happened before each event."""
 
     node: dict[str, str]
@@ -93,7 +93,7 @@ class Run:
         return figure
 
 
-def _random_run(dice: Dice) -> Run:
+def _random_run(dice: Dice) -> Execution:
     """Simulate five messages, each on a different link."""
     while True:
         links, rows = dice.sample(permutations(NODES, 2), 5), dice.shuffled(range(len(EVENTS)))
@@ -112,7 +112,7 @@ def _random_run(dice: Dice) -> Run:
         world.wait(len(EVENTS) + 1)
     trace = world.trace
     events = dict(zip(EVENTS, trace.filter(types=[Note], kinds=["send", "deliver"]), strict=True))
-    return Run(
+    return Execution(
         {name: event.node for name, event in events.items()},
         sorted((EVENTS[sent], EVENTS[received]) for sent, received in times),
         {
@@ -193,7 +193,7 @@ def concurrent_events(dice: Dice, screen: Screen) -> Question:
     )
 
 
-def _missing(run: Run, last_events: Sequence[str]) -> list[tuple[str, str]]:
+def _missing(run: Execution, last_events: Sequence[str]) -> list[tuple[str, str]]:
     """Return the messages whose receipt is in the cut although their send is not."""
     included = {event for event in EVENTS if event <= last_events[NODES.index(run.node[event])]}
     return [(send, receipt) for send, receipt in run.messages if receipt in included and send not in included]

@@ -17,7 +17,7 @@ HEALS = 60
 WRITES = 8
 
 
-class Run(NamedTuple):
+class WriteAndRead(NamedTuple):
     """The times of a write on one side of a partition, and the times and result of a read on the other side."""
 
     write_sent: int
@@ -27,16 +27,16 @@ class Run(NamedTuple):
     result: str
 
 
-def _random_run(dice: Dice) -> Run:
+def _random_run(dice: Dice) -> WriteAndRead:
     sent = dice.between(1, 20)
     acknowledged = sent + dice.between(4, 9)
     read = dice.choice((sent + dice.between(1, 3), acknowledged + dice.between(1, 9)))
     result = dice.choice((OLD, OLD, NEW, ERROR))
     # The new value cannot cross the partition before it heals.
-    return Run(sent, acknowledged, read, dice.between(1, 9) + (HEALS if result == NEW else read), result)
+    return WriteAndRead(sent, acknowledged, read, dice.between(1, 9) + (HEALS if result == NEW else read), result)
 
 
-def _judge(run: Run) -> tuple[int, str]:
+def _judge(run: WriteAndRead) -> tuple[int, str]:
     if run.result == ERROR:
         return UNAVAILABLE, "a working node returned an error instead of a value, which violates availability"
     if run.result == NEW:
@@ -46,11 +46,11 @@ def _judge(run: Run) -> tuple[int, str]:
     return NEITHER, "the read overlaps the write, so it may return the old value"
 
 
-def _misjudging(result: str, verdict: int) -> Callable[[Sequence[Run]], tuple[int, ...]]:
+def _misjudging(result: str, verdict: int) -> Callable[[Sequence[WriteAndRead]], tuple[int, ...]]:
     return lambda runs: tuple(verdict if run.result == result else _judge(run)[0] for run in runs)
 
 
-def _judging_by_replies(runs: Sequence[Run]) -> tuple[int, ...]:
+def _judging_by_replies(runs: Sequence[WriteAndRead]) -> tuple[int, ...]:
     return tuple(_judge(run._replace(read_sent=run.read_answered))[0] for run in runs)
 
 
@@ -81,7 +81,7 @@ def cap(dice: Dice, screen: Screen) -> Question:
         answer,
         [f"{name}: {_judge(run)[1]}." for name, run in zip(RUNS, runs, strict=True)],
         table=[
-            ("Run", "Write sent", "Write acknowledged", "Read sent", "Read answered", "Result of the read"),
+            ("WriteAndRead", "Write sent", "Write acknowledged", "Read sent", "Read answered", "Result of the read"),
             *((name, *run) for name, run in zip(RUNS, runs, strict=True)),
         ],
         mistakes=screen.answers(runs),

@@ -18,7 +18,7 @@ DIRTY_READ, LOST_UPDATE, WRITE_SKEW, NO_ANOMALY = ANOMALIES = ("dirty read", "lo
 LEVELS = {READ_COMMITTED: DIRTY_READ, SNAPSHOT_ISOLATION: LOST_UPDATE, SERIALIZABLE: WRITE_SKEW}
 
 
-class Step(NamedTuple):
+class Action(NamedTuple):
     """A read, write, commit or abort."""
 
     transaction: str
@@ -30,15 +30,15 @@ class Step(NamedTuple):
         return f"{self.action} {self.key} = {self.value}" if self.key else self.action
 
 
-def _random_schedule(dice: Dice, initial: int) -> list[Step] | None:
+def _random_schedule(dice: Dice, initial: int) -> list[Action] | None:
     """Interleave two transactions. Return None if they do not overlap, or if the anomaly would be debatable."""
     aborts, reads_dirty = dice.choice((*NAMES, "", "", "", "")), dice.flip()
     changes = dice.sample((-40, -30, -20, -10, 15, 25, 35), 2)
     programs = {
         name: [
-            *(Step(name, "read", key) for key in dice.shuffled(KEYS)),
-            Step(name, "write", dice.choice(KEYS), change),
-            Step(name, "abort" if name == aborts else "commit"),
+            *(Action(name, "read", key) for key in dice.shuffled(KEYS)),
+            Action(name, "write", dice.choice(KEYS), change),
+            Action(name, "abort" if name == aborts else "commit"),
         ]
         for name, change in zip(NAMES, changes, strict=True)
     }
@@ -46,7 +46,7 @@ def _random_schedule(dice: Dice, initial: int) -> list[Step] | None:
     if len(set(order[:4])) == 1:
         return None
     committed, seen = dict.fromkeys(KEYS, initial), {}
-    pending: dict[str, Step] = {}
+    pending: dict[str, Action] = {}
     schedule = []
     for name in order:
         step = programs[name].pop(0)
@@ -68,7 +68,7 @@ def _random_schedule(dice: Dice, initial: int) -> list[Step] | None:
     return schedule
 
 
-def _operations(schedule: Sequence[Step]) -> list[Operation]:
+def _operations(schedule: Sequence[Action]) -> list[Operation]:
     operations = []
     for name in NAMES:
         *accesses, end = (step for step in schedule if step.transaction == name)
@@ -78,7 +78,7 @@ def _operations(schedule: Sequence[Step]) -> list[Operation]:
     return operations
 
 
-def explain_anomaly(schedule: Sequence[Step], answer: str, initial: int) -> str:
+def explain_anomaly(schedule: Sequence[Action], answer: str, initial: int) -> str:
     """Return why the schedule shows this anomaly, or none."""
     first, second = (step for step in schedule if step.action == "write")
     aborted = next((step.transaction for step in schedule if step.action == "abort"), "")
@@ -106,7 +106,7 @@ def explain_anomaly(schedule: Sequence[Step], answer: str, initial: int) -> str:
     )
 
 
-def schedule_with(dice: Dice, wanted: str, initial: int) -> list[Step]:
+def schedule_with(dice: Dice, wanted: str, initial: int) -> list[Action]:
     """Draw a schedule that shows the wanted anomaly."""
     # Most harmless schedules contain an abort, which would be a clue.
     has_abort = wanted == DIRTY_READ or (wanted == NO_ANOMALY and dice.flip())
@@ -124,13 +124,13 @@ def _codes(anomalies: Iterable[str]) -> tuple[int, ...]:
     return tuple(ANOMALIES.index(name) + 1 for name in anomalies)
 
 
-def _ignoring_reads(schedule: Sequence[Step]) -> str:
+def _ignoring_reads(schedule: Sequence[Action]) -> str:
     if any(step.action == "abort" for step in schedule):
         return DIRTY_READ
     return LOST_UPDATE if len({step.key for step in schedule if step.action == "write"}) == 1 else WRITE_SKEW
 
 
-def _any_new_value_is_dirty(schedule: Sequence[Step], actual: str) -> str:
+def _any_new_value_is_dirty(schedule: Sequence[Action], actual: str) -> str:
     return DIRTY_READ if len({step.value for step in schedule if step.action == "read"}) > 1 else actual
 
 
@@ -168,7 +168,7 @@ def anomaly(dice: Dice, screen: Screen) -> Question:
             for case, name, schedule in zip(CASES, wanted, schedules, strict=True)
         ],
         table=[
-            ("Step", *(f"Run {case}" for case in CASES)),
+            ("Action", *(f"Run {case}" for case in CASES)),
             *(
                 (number, *(f"{step.transaction}: {step}" for step in steps))
                 for number, steps in enumerate(zip(*schedules, strict=True), start=1)

@@ -41,7 +41,7 @@ PENALTY_RULES = (
 
 
 @dataclass(frozen=True)
-class Rule:
+class DeadlineRule:
     """A due date and the penalty for missing it."""
 
     due: datetime  # in UTC
@@ -58,7 +58,7 @@ class UnclearExtension:
     """An extension that cannot be applied, and the students for whom it may be meant."""
 
     lab: str
-    rule: Rule
+    rule: DeadlineRule
     candidates: list[str]
     problem: str
 
@@ -70,7 +70,7 @@ class Deadlines:
     Students appear as the file names them, until `matched_deadlines` replaces those names with IDs.
     """
 
-    rules: dict[tuple[str, str], Rule]
+    rules: dict[tuple[str, str], DeadlineRule]
     warnings: list[str] = field(default_factory=list)
     is_optional: bool = False  # In an ordinary nbgrader course, nbgrader's dates and plugin apply if no rule does.
     course: Course | None = field(default=None, compare=False)
@@ -80,7 +80,7 @@ class Deadlines:
         """Return whether a student's penalty comes from the gradebook's dates and the course's late-penalty plugin."""
         return self.is_optional and self.rule(lab, student) is None
 
-    def rule(self, lab: str, student: str) -> Rule | None:
+    def rule(self, lab: str, student: str) -> DeadlineRule | None:
         """Return the rule for a student, whose ID is compared without regard to case, or None if there is no rule."""
         similar = (
             rule for key, rule in self.rules.items() if key[0] == lab and key[1].casefold() == student.casefold()
@@ -136,7 +136,7 @@ def format_due_dates(deadlines: Deadlines) -> str:
     return f"# Due dates\n\n{items}" + (f"\n{PENALTY_RULES}\n" if has_penalty else "")
 
 
-def _format_rule(rule: Rule) -> str:
+def _format_rule(rule: DeadlineRule) -> str:
     due = rule.due.astimezone(rule.local_zone)
     time = f"{due:%H:%M:%S}" if due.second else f"{due:%H:%M}"
     # The offset identifies the moment even in the hour that occurs twice when daylight saving time ends.
@@ -220,7 +220,7 @@ def _zone(name: str) -> ZoneInfo:
         raise CourseError(f"there is no time zone {name!r}. Use a name such as Europe/Berlin.") from None
 
 
-def _no_earlier_than(lab_rule: Rule, rule: Rule) -> Rule:
+def _no_earlier_than(lab_rule: DeadlineRule, rule: DeadlineRule) -> DeadlineRule:
     """Keep an extension from costing points after the class's deadline has been moved past it."""
     due = max(rule.due, lab_rule.due)
     grace = max(rule.grace - (due - rule.due), lab_rule.grace - (due - lab_rule.due))
@@ -230,16 +230,16 @@ def _no_earlier_than(lab_rule: Rule, rule: Rule) -> Rule:
     return replace(rule, due=due, grace=grace, extension=due - lab_rule.due)
 
 
-def _rule(row: Mapping[str, str], due: datetime | None, lab_rule: Rule | None) -> Rule:
+def _rule(row: Mapping[str, str], due: datetime | None, lab_rule: DeadlineRule | None) -> DeadlineRule:
     if due is None and lab_rule is None:
         raise CourseError(f'{row["lab"]} has no due date. Fill in the "due" column.')
-    base = lab_rule or Rule(datetime.min)
+    base = lab_rule or DeadlineRule(datetime.min)
     zone = _zone(row["timezone"]) if row["timezone"] else base.zone
     try:
         due_in_utc = _in_utc(due, zone) if due else base.due
     except OverflowError:
         raise CourseError(f'"{row["due"]}" is out of range. Check the year.') from None
-    rule = Rule(
+    rule = DeadlineRule(
         due=due_in_utc,
         zone=zone,
         grace=timedelta(minutes=_number(row, "grace_minutes", base.grace / timedelta(minutes=1), 1_000_000)),

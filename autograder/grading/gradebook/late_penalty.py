@@ -17,7 +17,7 @@ from nbgrader.plugins import BasePlugin
 from sqlalchemy.orm import object_session
 
 from autograder.grading.course import Course
-from autograder.grading.gradebook.deadlines import Rule, as_utc
+from autograder.grading.gradebook.deadlines import DeadlineRule, as_utc
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.nbgrader_dates import show_dates
 
@@ -41,7 +41,7 @@ def parse_timestamp(timestamp: str) -> datetime | None:
         return None
 
 
-def days_late(rule: Rule, moment: datetime | None) -> int:
+def days_late(rule: DeadlineRule, moment: datetime | None) -> int:
     """Return the number of days since the end of the grace period, rounded up."""
     if moment is None:
         return 0
@@ -49,15 +49,15 @@ def days_late(rule: Rule, moment: datetime | None) -> int:
     return max(0, math.ceil((late - rule.grace) / DAY)) if late > rule.grace else 0
 
 
-def percent_deducted(rule: Rule, moment: datetime | None) -> float:
+def percent_deducted(rule: DeadlineRule, moment: datetime | None) -> float:
     """Return the penalty as a percentage of the raw score."""
     return min(rule.max_percent, days_late(rule, moment) * rule.percent)
 
 
-def penalty(rule: Rule, moment: datetime | None, raw: float) -> float:
+def penalty(rule: DeadlineRule, moment: datetime | None, raw: float) -> float:
     """Return the number of points to deduct from a raw score.
 
-    >>> rule = Rule(datetime(2026, 10, 12, tzinfo=UTC), percent=10, max_percent=50)
+    >>> rule = DeadlineRule(datetime(2026, 10, 12, tzinfo=UTC), percent=10, max_percent=50)
     >>> penalty(rule, datetime(2026, 10, 13, 1), 30)
     6.0
     """
@@ -72,7 +72,7 @@ def raw_score(submitted: SubmittedNotebook) -> float:
     )
 
 
-def set_penalty(submitted: SubmittedNotebook, rule: Rule | None) -> None:
+def set_penalty(submitted: SubmittedNotebook, rule: DeadlineRule | None) -> None:
     """Store the due date, the extension and the penalty in nbgrader's columns."""
     submission = submitted.assignment
     if session := object_session(submission):

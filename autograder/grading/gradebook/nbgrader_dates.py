@@ -16,12 +16,12 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from autograder.grading.gradebook.database import DUE_DATES, upsert
-from autograder.grading.gradebook.deadlines import FILE, Deadlines, Rule
+from autograder.grading.gradebook.deadlines import FILE, DeadlineRule, Deadlines
 
 PRECISION = timedelta(minutes=1)  # Formgrader's form has no seconds.
 
 
-def show_dates(session: Session, submission: SubmittedAssignment, rule: Rule | None) -> None:
+def show_dates(session: Session, submission: SubmittedAssignment, rule: DeadlineRule | None) -> None:
     """Store a submission's due date and extension in nbgrader's columns, unless the instructor has edited them."""
     if rule:
         _write(session, submission.assignment, "duedate", _class_due_date(rule))
@@ -30,7 +30,7 @@ def show_dates(session: Session, submission: SubmittedAssignment, rule: Rule | N
     _write(session, submission, "extension", extension or None)
 
 
-def due_date_to_show(session: Session, lab: str, rule: Rule) -> datetime | None:
+def due_date_to_show(session: Session, lab: str, rule: DeadlineRule) -> datetime | None:
     """Return a lab's due date from `deadlines.csv`, or None if the instructor has edited the one in the gradebook."""
     due = _class_due_date(rule)
     assignment = session.scalar(select(Assignment).where(Assignment.name == lab))
@@ -62,7 +62,7 @@ def unused_dates(session: Session, deadlines: Deadlines, lab: str = "") -> Itera
                 )
 
 
-def _class_due_date(rule: Rule) -> datetime:
+def _class_due_date(rule: DeadlineRule) -> datetime:
     return (rule.due - rule.extension).replace(tzinfo=None)
 
 

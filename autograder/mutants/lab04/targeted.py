@@ -60,4 +60,4 @@ TARGETED = [
     again("clamped jitter", BACKOFF),
 ]
 
-UNREACHABLE = {f"{BACKOFF} > verdict": "The check has already returned any violation of Rule.BACKOFF."}
+UNREACHABLE = {f"{BACKOFF} > verdict": "The check has already returned any violation of RuleGroup.BACKOFF."}

@@ -12,7 +12,15 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from ds101.checks.transactions.records import WEAK_LEVELS, Anomaly, Rules, Step, Transaction, key_text, value_text
+from ds101.checks.transactions.records import (
+    WEAK_LEVELS,
+    Anomaly,
+    MicroOperation,
+    Rules,
+    Transaction,
+    key_text,
+    value_text,
+)
 from ds101.errors import Mistake
 
 INITIAL = -1  # the writer of every key's initial value
@@ -64,7 +72,7 @@ def match_reads(
         AnomalyFound: A read violates the isolation level in every possible order of the transactions.
         Mistake: An element is appended to the same list twice.
     """
-    accesses: dict[Hashable, dict[int, list[Step]]] = defaultdict(lambda: defaultdict(list))
+    accesses: dict[Hashable, dict[int, list[MicroOperation]]] = defaultdict(lambda: defaultdict(list))
     for index, transaction in enumerate(transactions):
         for step in transaction.steps:
             if step.f != "r" or transaction.outcome == "ok":
@@ -86,7 +94,11 @@ class KeyMatcher:
     """The analysis that lists and registers share."""
 
     def __init__(
-        self, key: Hashable, accesses: dict[int, list[Step]], transactions: Sequence[Transaction], rules: Rules
+        self,
+        key: Hashable,
+        accesses: dict[int, list[MicroOperation]],
+        transactions: Sequence[Transaction],
+        rules: Rules,
     ) -> None:
         self.key, self.name, self.accesses, self.transactions = key, key_text(key), accesses, transactions
         self.initial, self.repeatable = rules.initial[key], rules.level not in WEAK_LEVELS
@@ -142,7 +154,7 @@ class RegisterMatcher(KeyMatcher):
             sources.setdefault(values[-1], []).append(writer)
         for reader, steps in self.accesses.items():
             external: dict[Any, Read] = {}
-            written: Step | None = None
+            written: MicroOperation | None = None
             for step in steps:
                 if step.f != "r":
                     written = step
@@ -160,7 +172,7 @@ class RegisterMatcher(KeyMatcher):
             INITIAL
         }
 
-    def _source(self, reader: int, value: Any, written: Step | None) -> int | None:
+    def _source(self, reader: int, value: Any, written: MicroOperation | None) -> int | None:
         # Three are enough to tell whether there is more than one besides the reader.
         candidates = [writer for writer in self.versions.sources.get(value, [])[:3] if writer != reader]
         if candidates:
@@ -181,7 +193,11 @@ class ListMatcher(KeyMatcher):
     """Derives the version order of a list from its longest read."""
 
     def __init__(
-        self, key: Hashable, accesses: dict[int, list[Step]], transactions: Sequence[Transaction], rules: Rules
+        self,
+        key: Hashable,
+        accesses: dict[int, list[MicroOperation]],
+        transactions: Sequence[Transaction],
+        rules: Rules,
     ) -> None:
         super().__init__(key, accesses, transactions, rules)
         self.appender: dict[Any, int] = {}
@@ -219,7 +235,7 @@ class ListMatcher(KeyMatcher):
         self._order_writers(longest_reader, longest)
         return set(self.versions.order)
 
-    def _reads(self, reader: int, steps: list[Step]) -> list[tuple[tuple[Any, ...], int]]:
+    def _reads(self, reader: int, steps: list[MicroOperation]) -> list[tuple[tuple[Any, ...], int]]:
         """Check a transaction's reads against each other, and return each with the length of its external part."""
         reads: list[tuple[tuple[Any, ...], int]] = []
         appended: list[Any] = []

@@ -40,7 +40,7 @@ Kind = Literal["ww", "wr", "rw", "session", "time", "assumed"]
 Witness = list[tuple[int, int]]  # Pairs of a transaction's index and its snapshot size, in commit order.
 
 
-class Step(NamedTuple):
+class MicroOperation(NamedTuple):
     """A micro-operation: a read (`r`), an `append` to a list, or a write to a register (`w`)."""
 
     f: str
@@ -60,7 +60,7 @@ class Transaction:
     """
 
     client: str
-    steps: tuple[Step, ...]
+    steps: tuple[MicroOperation, ...]
     outcome: str
     began: float = 0.0
     ended: float = inf
@@ -184,7 +184,7 @@ def _transaction(operation: Operation) -> Transaction:
     return Transaction(operation.client, parsed, outcome, operation.began, ended)
 
 
-def _step(step: Any, namespace: Any) -> Step:
+def _step(step: Any, namespace: Any) -> MicroOperation:
     """Parse a micro-operation. The `namespace` keeps the keys of Jepsen's independent subhistories apart."""
     match step:
         case ["r" as function, key]:
@@ -193,7 +193,9 @@ def _step(step: Any, namespace: Any) -> Step:
             pass
         case _:
             raise Mistake(f"it contains {format_value(step)}, but a micro-operation is {EXPECTED_STEPS}.")
-    return Step(str(function), _comparable(key if namespace is None else (namespace, key)), _comparable(value))
+    return MicroOperation(
+        str(function), _comparable(key if namespace is None else (namespace, key)), _comparable(value)
+    )
 
 
 def _comparable(value: Any) -> Any:

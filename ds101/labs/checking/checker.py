@@ -30,7 +30,7 @@ from ds101.labs.specification import (
 from ds101.processes.launcher import preload
 from ds101.verdict import Verdict
 
-Step = tuple[Report, Property | None]  # A partial report, with the property that is being checked.
+PartialReport = tuple[Report, Property | None]  # A partial report, with the property that is being checked.
 Search = tuple[Property, Generator[str, None, CheckResult]]  # A property, with its unfinished check.
 FROM_SAVED = "trying a saved counterexample from an earlier check"  # This completes the phrase "Found after".
 
@@ -69,7 +69,7 @@ class Checker:
         self._findings: dict[str, CheckResult] = {}
         self._first, self._from_saved = "", False
 
-    def reports(self) -> Generator[Step, None, None]:
+    def reports(self) -> Generator[PartialReport, None, None]:
         """Check all properties. The last item is the complete report, paired with None."""
         needs_processes_first = self._lab.judging is judge_by_cases
         if needs_processes_first:
@@ -99,7 +99,7 @@ class Checker:
             saves=self._saved is not None,
         )
 
-    def try_saved(self) -> Iterator[Step]:
+    def try_saved(self) -> Iterator[PartialReport]:
         """Record each property that a saved counterexample still breaks. The others need their normal trials."""
         if self._saved is None or self._retrying is None:
             return
@@ -121,7 +121,7 @@ class Checker:
                 self._save(prop, entry.original)
                 yield self.report("checking the other properties"), prop
 
-    def _search(self) -> Iterator[Step]:
+    def _search(self) -> Iterator[PartialReport]:
         waiting = deque((prop, self._judge(prop)) for prop in self._asked)
         while waiting:
             prop, steps = waiting.popleft()
@@ -143,7 +143,9 @@ class Checker:
                 self._explain_first(prop)
                 self._save(prop)
 
-    def _earliest_violation(self, prop: Property, waiting: Iterable[Search]) -> Generator[Step, None, Property]:
+    def _earliest_violation(
+        self, prop: Property, waiting: Iterable[Search]
+    ) -> Generator[PartialReport, None, Property]:
         """Return the property that the same run violated first, after completing its check."""
         if not isinstance(self._evaluator, RunEvaluator):
             return prop

@@ -7,7 +7,7 @@ from functools import partial
 from ds101.checks.result import CheckResult, Requirement, broken
 from ds101.labs.lab02.analysis import checks
 from ds101.labs.lab02.analysis.checks import measurements, state_growth, verdict, without_timer_changes
-from ds101.labs.lab02.analysis.requirements import Rule
+from ds101.labs.lab02.analysis.requirements import RuleGroup
 from ds101.labs.lab02.harness import Stored
 from ds101.labs.lab02.stages import (
     CLIENT_MODEL_CHECK,
@@ -46,7 +46,7 @@ def deduplication(run: Run) -> CheckResult:
     """The server executes each request at most once and always repeats the same Reply for it, no matter how often or in
     what order requests arrive, and no matter when the server crashes.
     """
-    return verdict(run, Rule.AT_MOST_ONCE)
+    return verdict(run, RuleGroup.AT_MOST_ONCE)
 
 
 @server_property(
@@ -62,7 +62,7 @@ def responsiveness(run: Run) -> CheckResult:
     received a higher number from that client. The answer carries the message's number, and it is Cancelled only if the
     client has given up.
     """
-    return verdict(run, Rule.RESPONSIVENESS)
+    return verdict(run, RuleGroup.RESPONSIVENESS)
 
 
 @server_property(
@@ -77,7 +77,7 @@ def durability(run: Run) -> CheckResult:
     """Once the server has sent a Reply for an operation, every later total of that card includes the charge, even after
     a crash.
     """
-    return verdict(run, Rule.DURABILITY)
+    return verdict(run, RuleGroup.DURABILITY)
 
 
 @server_property(
@@ -91,7 +91,7 @@ def durability(run: Run) -> CheckResult:
 )
 def final_cancellation(run: Run) -> CheckResult:
     """If the server answers Cancelled for an operation, that operation has not taken effect and never will."""
-    return verdict(run, Rule.FINAL_CANCELLATION, requires=Rule.FINAL_CANCELLATION)
+    return verdict(run, RuleGroup.FINAL_CANCELLATION, requires=RuleGroup.FINAL_CANCELLATION)
 
 
 @server_property(
@@ -126,7 +126,7 @@ def timely_completion(run: Run) -> CheckResult:
     """Every call has exactly one outcome by its deadline, and the client retries in both halves of the time allowed.
     The outcome is Done if the Reply has arrived, or if there were no faults during the second half.
     """
-    return verdict(run, Rule.TIMELY_OUTCOME, requires=Rule.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.TIMELY_OUTCOME, requires=RuleGroup.JUSTIFIED_SUCCESS)
 
 
 @client_property(
@@ -139,7 +139,7 @@ def timely_completion(run: Run) -> CheckResult:
 )
 def at_most_once(run: Run) -> CheckResult:
     """Each call takes effect at most once. The client never sends two requests that could both be executed for it."""
-    return verdict(run, Rule.AT_MOST_ONCE, requires=Rule.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.AT_MOST_ONCE, requires=RuleGroup.JUSTIFIED_SUCCESS)
 
 
 @client_property(
@@ -152,7 +152,7 @@ def at_most_once(run: Run) -> CheckResult:
 )
 def reply_matching(run: Run) -> CheckResult:
     """The result that a client reports for a call comes from the server's reply to that call, not to another one."""
-    return verdict(run, Rule.MATCHING_REPLY, requires=Rule.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.MATCHING_REPLY, requires=RuleGroup.JUSTIFIED_SUCCESS)
 
 
 @client_property(
@@ -167,7 +167,7 @@ def failure_implies_no_effect(run: Run) -> CheckResult:
     """A client that gets no reply switches from Request to Cancel in time for an answer. It reports Failed if and only
     if it receives Cancelled for the operation, which then never takes effect.
     """
-    return verdict(run, Rule.JUSTIFIED_FAILURE, Rule.FINAL_CANCELLATION, requires=Rule.JUSTIFIED_FAILURE)
+    return verdict(run, RuleGroup.JUSTIFIED_FAILURE, RuleGroup.FINAL_CANCELLATION, requires=RuleGroup.JUSTIFIED_FAILURE)
 
 
 @client_property(
@@ -180,7 +180,7 @@ def failure_implies_no_effect(run: Run) -> CheckResult:
 )
 def success_implies_effect(run: Run) -> CheckResult:
     """An operation that the client reports as done has taken effect."""
-    return verdict(run, Rule.JUSTIFIED_SUCCESS, Rule.DURABILITY, requires=Rule.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.JUSTIFIED_SUCCESS, RuleGroup.DURABILITY, requires=RuleGroup.JUSTIFIED_SUCCESS)
 
 
 # Task 3: a server that loses its table in a crash stays safe by refusing the messages for other incarnations.
@@ -212,7 +212,9 @@ def volatile_timely_completion(run: Run) -> CheckResult:
     Unknown if the client knew only an earlier incarnation of the server when the call began, or if the server restarts
     during the call.
     """
-    return verdict(run, Rule.TIMELY_OUTCOME, Rule.RESPONSIVENESS, requires=Rule.JUSTIFIED_SUCCESS, volatile=True)
+    return verdict(
+        run, RuleGroup.TIMELY_OUTCOME, RuleGroup.RESPONSIVENESS, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True
+    )
 
 
 @volatile_property(
@@ -228,7 +230,7 @@ def volatile_at_most_once(run: Run) -> CheckResult:
     """Each call takes effect at most once, counting all incarnations of the volatile server. The client never addresses
     one operation to two incarnations.
     """
-    return verdict(run, Rule.AT_MOST_ONCE, requires=Rule.JUSTIFIED_SUCCESS, volatile=True)
+    return verdict(run, RuleGroup.AT_MOST_ONCE, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True)
 
 
 @volatile_property(
@@ -242,7 +244,7 @@ def incarnation_fencing(run: Run) -> CheckResult:
     """Each incarnation of the server has a positive number that is higher than all earlier ones. It refuses exactly
     those messages that do not carry this number.
     """
-    return verdict(run, Rule.FENCING, volatile=True)
+    return verdict(run, RuleGroup.FENCING, volatile=True)
 
 
 @volatile_property(
@@ -257,7 +259,9 @@ def volatile_reply_matching(run: Run) -> CheckResult:
     """The result that a client reports for a call comes from the volatile server's reply to that call. Each total
     includes all earlier charges of the same incarnation.
     """
-    return verdict(run, Rule.MATCHING_REPLY, Rule.DURABILITY, requires=Rule.JUSTIFIED_SUCCESS, volatile=True)
+    return verdict(
+        run, RuleGroup.MATCHING_REPLY, RuleGroup.DURABILITY, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True
+    )
 
 
 @volatile_property(
@@ -272,7 +276,13 @@ def volatile_failure_implies_no_effect(run: Run) -> CheckResult:
     """The client cancels as in Task 2. An operation that it reports as failed has not taken effect in any incarnation
     of the volatile server, and never will.
     """
-    return verdict(run, Rule.JUSTIFIED_FAILURE, Rule.FINAL_CANCELLATION, requires=Rule.JUSTIFIED_FAILURE, volatile=True)
+    return verdict(
+        run,
+        RuleGroup.JUSTIFIED_FAILURE,
+        RuleGroup.FINAL_CANCELLATION,
+        requires=RuleGroup.JUSTIFIED_FAILURE,
+        volatile=True,
+    )
 
 
 @volatile_property(

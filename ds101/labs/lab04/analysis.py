@@ -129,7 +129,7 @@ TIMEOUT_RULE = "An attempt must end after exactly TIMEOUT seconds, which rules o
 PONG_RULE = "A backend with a recent Pong is healthy, however many of its attempts have timed out."
 
 
-class Rule(Enum):
+class RuleGroup(Enum):
     """The groups of rules that the monitor checks."""
 
     REPLY = auto()
@@ -200,7 +200,7 @@ class Monitor:
     """The first violation of each rule in a run, together with the balancer's choices and backoffs."""
 
     def __init__(self, run: Run, *, retries: bool = False) -> None:
-        self.violations = Violations[Rule]()
+        self.violations = Violations[RuleGroup]()
         self.choices: list[Choice] = []
         self.backoffs = defaultdict[int, list[float]](list)  # By the attempt that timed out, as shares of the limit.
         self.repeats: list[bool] = []  # For each backoff after a request's first, whether its share was the same again.
@@ -229,14 +229,14 @@ class Monitor:
             if request and request.state in URGENT_STATES:
                 problem = f"request {request.id} {request.state.value}, but n1 sent nothing for it.{request.budget}"
                 requirement = WITHIN_BUDGET if request.budget else URGENT_STATES[request.state]
-                self._report(Rule.REPLY, requirement, problem)
+                self._report(RuleGroup.REPLY, requirement, problem)
                 self._finish(request)
         self._now = max((event.at for event in run.trace), default=0.0)
         self._check_deadlines()
 
-    def _report(self, rule: Rule, requirement: Requirement, text: str) -> None:
+    def _report(self, rule: RuleGroup, requirement: Requirement, text: str) -> None:
         self.violations.setdefault(rule, broken_at(self._now, text, requirement))
-        if rule in (Rule.REPLY, Rule.BUDGET) and self.reliable_choices is None:
+        if rule in (RuleGroup.REPLY, RuleGroup.BUDGET) and self.reliable_choices is None:
             self.reliable_choices = len(self.choices)
 
     def _reset(self, *, running: bool) -> None:
@@ -276,25 +276,25 @@ class Monitor:
                 gap := self._now - self._pinged.get(backend, self._started)
             ) > MAX_PING_GAP * self._period + self._margin:
                 problem = f"n1 had not pinged {backend} for {gap / self._period:.1f} periods."
-                self._report(Rule.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
+                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
         for request in self._pending.values():
             waited = self._now - request.since - self._margin
             if request.state is State.OUTSTANDING and waited > (timeout := self._settings["TIMEOUT"]):
                 timer = f"Expire({request.id}, {request.attempt})"
                 self._report(
-                    Rule.REPLY,
+                    RuleGroup.REPLY,
                     EXPIRES_ON_TIME,
                     f"{timer} had not fired, although its TIMEOUT of {timeout:g} s had passed.",
                 )
             elif request.state is State.EXHAUSTED and waited > 0:
                 problem = f"request {request.id} had timed out at {request.since:.3f} s, but n1 had not replied Failed."
                 if request.budget:
-                    self._report(Rule.REPLY, WITHIN_BUDGET, f"{problem}{request.budget}")
+                    self._report(RuleGroup.REPLY, WITHIN_BUDGET, f"{problem}{request.budget}")
                 else:
-                    self._report(Rule.REPLY, EXPIRES_ON_TIME, f"{problem} {TIMEOUT_RULE}")
+                    self._report(RuleGroup.REPLY, EXPIRES_ON_TIME, f"{problem} {TIMEOUT_RULE}")
             elif request.state is State.WAITING and waited > (limit := self._backoff_limit(request)):
                 self._report(
-                    Rule.BACKOFF,
+                    RuleGroup.BACKOFF,
                     LONGEST_BACKOFF,
                     f"request {request.id} was still waiting for its retry. Attempt {request.attempt} timed out at "
                     f"{request.since:.3f} s, and the longest backoff after that attempt is {limit:g} s.",
@@ -331,7 +331,7 @@ class Monitor:
     def _time_out(self, request: _Request, at: float) -> None:
         if (waited := at - request.since) < (timeout := self._settings["TIMEOUT"]) - EPSILON:
             self._report(
-                Rule.REPLY,
+                RuleGroup.REPLY,
                 EXPIRES_ON_TIME,
                 f"request {request.id} expired after {waited:.3f} s, but TIMEOUT is {timeout:g} s.",
             )
@@ -353,14 +353,14 @@ class Monitor:
         if send.type == "Ping":
             if (gap := self._now - self._pinged.get(send.dst, -inf)) < MIN_PING_GAP * self._period - EPSILON:
                 problem = f"n1 pinged {send.dst} again after only {gap / self._period:.2f} periods."
-                self._report(Rule.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
+                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
             self._pinged[send.dst] = self._now
             return
         is_forward = send.type == "Forward" and send.dst in self._backends
         request = self._pending.get(send.body["id"]) if is_forward else self._by_client.get(send.dst)
         if request is None:
             self._report(
-                Rule.REPLY,
+                RuleGroup.REPLY,
                 KNOWN_REQUEST,
                 f"n1 sent {send.type} to {send.dst}, which belongs to no unanswered request.",
             )
@@ -372,14 +372,14 @@ class Monitor:
 
     def _check_forward(self, request: _Request, send: Event) -> None:
         if request.state not in (State.NEW, State.WAITING):
-            rule = Rule.BUDGET if self._retries and request.state is State.EXHAUSTED else Rule.REPLY
-            requirement = WITHIN_BUDGET if rule is Rule.BUDGET else NO_EXTRA_ATTEMPT
+            rule = RuleGroup.BUDGET if self._retries and request.state is State.EXHAUSTED else RuleGroup.REPLY
+            requirement = WITHIN_BUDGET if rule is RuleGroup.BUDGET else NO_EXTRA_ATTEMPT
             note = f" {HEDGING_RULE}" if request.state is State.OUTSTANDING else request.budget
             self._report(rule, requirement, f"n1 forwarded request {request.id}, which {request.state.value}.{note}")
         if (send.body["attempt"], send.body["key"]) != (request.attempt + 1, request.key):
             expected = f"Forward({request.id}, {request.attempt + 1}, {request.key!r})"
             self._report(
-                Rule.REPLY,
+                RuleGroup.REPLY,
                 FORWARD_MATCHES,
                 f"n1 should have sent {expected}, but the fields were {dict(send.body)}.",
             )
@@ -388,7 +388,7 @@ class Monitor:
             self._record_backoff(request)
             if waited < limit / 2 - EPSILON:
                 self._report(
-                    Rule.BACKOFF,
+                    RuleGroup.BACKOFF,
                     SHORTEST_BACKOFF,
                     f"n1 retried request {request.id} only {waited:.3f} s after attempt {request.attempt} timed out. "
                     f"That backoff must be between {limit / 2:g} and {limit:g} s, which rules out full jitter.",
@@ -401,7 +401,7 @@ class Monitor:
         if send.dst in dead:
             silence = (self._now - self._heard[send.dst]) / self._period
             self._report(
-                Rule.HEALTH,
+                RuleGroup.HEALTH,
                 AVOIDS_DEAD,
                 f"n1 chose {send.dst}, which had been silent for {silence:.1f} periods.",
             )
@@ -430,20 +430,20 @@ class Monitor:
             self.responses += 1
             if send.body["value"] != request.value:
                 self._report(
-                    Rule.REPLY,
+                    RuleGroup.REPLY,
                     SAME_VALUE,
                     f"{problem} with {send.body['value']!r} instead of {request.value!r}.",
                 )
         elif send.type != "Failed" or request.state not in (State.NEW, State.WAITING, State.EXHAUSTED):
             note = f" {LATE_RESULT_RULE}" if send.type == "Response" else ""
             requirement = REPLY_RULES.get(request.state, REPLY_MATCHES_ATTEMPT)
-            self._report(Rule.REPLY, requirement, f"{problem}, which {request.state.value}.{note}")
+            self._report(RuleGroup.REPLY, requirement, f"{problem}, which {request.state.value}.{note}")
         elif request.state is State.WAITING and self._now - request.since < self._backoff_limit(request) / 2 - EPSILON:
-            self._report(Rule.BUDGET, USES_BUDGET, f"{problem}, which {request.state.value}.{request.budget}")
+            self._report(RuleGroup.BUDGET, USES_BUDGET, f"{problem}, which {request.state.value}.{request.budget}")
         elif request.state is not State.EXHAUSTED and (healthy := self._healthy(send.at)):
             age = (self._now - self._ponged[healthy[0]]) / self._period
             problem += f", although {healthy[0]}'s Pong was only {age:.1f} periods old."
-            self._report(Rule.AVAILABILITY, USES_HEALTHY, f"{problem} {PONG_RULE}")
+            self._report(RuleGroup.AVAILABILITY, USES_HEALTHY, f"{problem} {PONG_RULE}")
         elif request.state is State.WAITING:
             self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
 

@@ -9,7 +9,7 @@ from math import sqrt
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.event import Event
 from ds101.labs.lab04 import analysis
-from ds101.labs.lab04.analysis import Choice, Monitor, Rule, broken_at, last_steps, without_health_checks
+from ds101.labs.lab04.analysis import Choice, Monitor, RuleGroup, broken_at, last_steps, without_health_checks
 from ds101.labs.lab04.given import Response
 from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
@@ -44,10 +44,10 @@ TAKE_TURNS = Requirement(
 )
 
 
-def verdict(monitor: Monitor, *rules: Rule) -> CheckResult:
+def verdict(monitor: Monitor, *rules: RuleGroup) -> CheckResult:
     """Return a violation of these rules (by default, of any rule), or success if the balancer served a request."""
     default = holds() if monitor.responses else inconclusive(NO_RESPONSE)
-    return monitor.violations.earliest(rules or tuple(Rule), default=default)
+    return monitor.violations.earliest(rules or tuple(RuleGroup), default=default)
 
 
 @property_of(
@@ -64,7 +64,7 @@ def one_reply(run: Run) -> CheckResult:
     """A request is forwarded at most once and gets exactly one reply: a Response as soon as its Result arrives, or
     Failed if it cannot be forwarded or times out after TIMEOUT seconds.
     """
-    return verdict(run.analysis(Monitor), Rule.REPLY)
+    return verdict(run.analysis(Monitor), RuleGroup.REPLY)
 
 
 @property_of(
@@ -79,7 +79,7 @@ def one_reply(run: Run) -> CheckResult:
 )
 def health_checks(run: Run) -> CheckResult:
     """Every backend is pinged once per period, and none gets a request after more than five periods of silence."""
-    return verdict(run.analysis(Monitor), Rule.HEALTH)
+    return verdict(run.analysis(Monitor), RuleGroup.HEALTH)
 
 
 @property_of(
@@ -108,7 +108,7 @@ def round_robin(run: Run) -> CheckResult:
                     f"{len(window)} requests went to {', '.join(window)}.",
                     TAKE_TURNS,
                 )
-    return verdict(monitor, Rule.AVAILABILITY)
+    return verdict(monitor, RuleGroup.AVAILABILITY)
 
 
 # Task 2: requests go to the backend with the fewest outstanding attempts, which keeps tail latency low.
@@ -174,7 +174,7 @@ def tail_latency(run: Run) -> CheckResult:
     fast = sum(call.ended is not None and call.ended - call.began <= MAX_LATENCY for call in served)
     if 100 * fast < PERCENTILE * len(run.history):
         return broken(f"Only {fast} of {len(run.history)} requests got a Response within 100 ms.", rule=FAST_RESPONSES)
-    return verdict(run.analysis(Monitor), Rule.REPLY)  # A Response counts only if a backend produced it.
+    return verdict(run.analysis(Monitor), RuleGroup.REPLY)  # A Response counts only if a backend produced it.
 
 
 # Task 3: retries are delayed and limited, so that an overload does not sustain itself.
@@ -213,7 +213,7 @@ def retry_budget(run: Run) -> CheckResult:
     """
     monitor = run.analysis(Monitor, retries=True)
     failure = busier_choice(monitor)
-    return verdict(monitor, *(set(Rule) - {Rule.BACKOFF})) if failure is None else failure
+    return verdict(monitor, *(set(RuleGroup) - {RuleGroup.BACKOFF})) if failure is None else failure
 
 
 @property_of(
@@ -231,8 +231,8 @@ def backoff(run: Run) -> CheckResult:
     min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1)).
     """
     monitor = run.analysis(Monitor, retries=True)
-    if Rule.BACKOFF in monitor.violations or not monitor.backoffs:
-        return monitor.violations.get(Rule.BACKOFF, inconclusive(NO_RETRY))
+    if RuleGroup.BACKOFF in monitor.violations or not monitor.backoffs:
+        return monitor.violations.get(RuleGroup.BACKOFF, inconclusive(NO_RETRY))
     groups = {f"waits after attempt {attempt}": shares for attempt, shares in monitor.backoffs.items()}
     groups["waits"] = [share for shares in groups.values() for share in shares]
     for name, shares in groups.items():
@@ -244,7 +244,7 @@ def backoff(run: Run) -> CheckResult:
                 rule=UNIFORM_JITTER,
             )
     failure = None if "margin" in run.settings else _not_uniform(groups["waits"], monitor.repeats)
-    return verdict(monitor, Rule.BACKOFF) if failure is None else failure
+    return verdict(monitor, RuleGroup.BACKOFF) if failure is None else failure
 
 
 def _not_uniform(shares: list[float], repeats: list[bool]) -> CheckResult | None:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from math import inf
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.event import RECONSTRUCTED, Event
+from ds101.event import Event
 from ds101.history import Operation
 from ds101.labs.lab07.analysis import (
     all_tasks,
@@ -211,7 +211,7 @@ def task_completion(run: Run) -> CheckResult:
     result, job = inconclusive("No worker reported a task as done."), job_of(run)
     tasks, partitions = set(all_tasks(job)), dict[str, tuple[int, str]]()
     for event, files in file_history(run):
-        is_report = event.kind == "send" and event.type == "Done" and event.detail != RECONSTRUCTED
+        is_report = event.kind == "send" and event.type == "Done" and not event.is_reconstructed
         if is_report and (task := task_of(event)) in tasks:
             result = holds()
             if violation := _output_error(task, job, files) or _partition_error(task, job, files, partitions):

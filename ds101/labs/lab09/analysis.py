@@ -15,7 +15,7 @@ from ds101.checks.budget import Budget
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.model import REFUSED, Model
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.event import NOT_KEPT, RECONSTRUCTED
+from ds101.event import NOT_KEPT
 from ds101.history import Operation
 from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
 from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Suspect
@@ -28,7 +28,7 @@ from ds101.verdict import Verdict
 # The rules that the conditions check. A later task has more ways to break a rule, so it may have its own hint.
 
 
-class Rule(NamedTuple):
+class RequirementByTask(NamedTuple):
     """A statement with its hints for Task 1, Task 2 and Task 3. An empty hint means that the previous one applies."""
 
     statement: str
@@ -43,7 +43,7 @@ class Rule(NamedTuple):
         return Requirement(self.statement, hints[backups])
 
 
-EXECUTES_ONCE = Rule(
+EXECUTES_ONCE = RequirementByTask(
     "A put or append takes effect at most once.",
     "What do you do with a request whose number is equal to the client's latest one, or lower than it?",
     failover_hint="Does the backup update its deduplication table, so that it recognizes a retry after a failover? "
@@ -51,7 +51,7 @@ EXECUTES_ONCE = Rule(
     transfer_hint="How does a server recognize a request that was executed before it became the backup? Does it keep "
     "anything from an earlier role when it installs the state?",
 )
-SAME_REPLY = Rule(
+SAME_REPLY = RequirementByTask(
     "Every retry of a put or append gets the same reply as the original.",
     "Does the reply to a retry come from the saved result or from the key's current value? Can a superseded request's "
     "seq be combined with another request's result?",
@@ -60,27 +60,27 @@ SAME_REPLY = Rule(
     transfer_hint="Does a new backup end up with exactly the primary's data and deduplication table? Can it be "
     "promoted before it has them, or can a delayed message change them?",
 )
-KEEPS_WRITES = Rule(
+KEEPS_WRITES = RequirementByTask(
     "An acknowledged write is visible to all later requests, until a put replaces it.",
     "At the moment when the primary replies, how does it know that the backup has executed this particular request? "
     "Could a duplicate or delayed Ack mislead it?",
     transfer_hint="Does the backup have exactly the primary's state when it calls ready()? What does a duplicate or "
     "delayed Transfer, Installed or Ack do, whether it is from this view or an earlier one?",
 )
-PRIMARY_ONLY = Rule(
+PRIMARY_ONLY = RequirementByTask(
     "A server replies only while its view names it as the primary.",
     "Clients send each request to all servers. What does a server check before it replies?",
     failover_hint="Does the server check its role on every path that sends a Reply? What happens to its waiting "
     "requests when it learns that it is no longer the primary?",
 )
-NO_DEPOSED_PRIMARY = Rule(
+NO_DEPOSED_PRIMARY = RequirementByTask(
     "A deposed primary never answers a request that began after its successor took over.",
     "Does the primary wait for the backup before every reply, even for a get or a retry? What does a promoted backup "
     "do with a message from the previous view?",
     transfer_hint="Which acknowledgment allowed the old primary to reply, and did both servers check the view number? "
     "Can a backup call ready() before it has heard from the primary of its view?",
 )
-LINEARIZABLE = Rule(
+LINEARIZABLE = RequirementByTask(
     "Every request takes effect once, at a single instant between its first attempt and its reply.",
     "Is the value in each reply the key's value just after that operation? Can a duplicate or superseded request "
     "change the data?",
@@ -89,17 +89,17 @@ LINEARIZABLE = Rule(
     transfer_hint="Does a new backup end up with exactly the primary's data and deduplication table? What does a "
     "duplicate or delayed message do, whether it is from this view or an earlier one?",
 )
-SENDS_HEARTBEATS = Rule(
+SENDS_HEARTBEATS = RequirementByTask(
     "Every server sends heartbeats to the view service.",
     "The base class sends them once it has been started. Does the start method of each of your classes call "
     "super().start() first?",
 )
-BECOMES_READY = Rule(
+BECOMES_READY = RequirementByTask(
     "When there are no faults and the view does not change, the backup calls ready() within 10 periods.",
     "Does the primary start a transfer in every new view, even with no requests or the same backup, and repeat it "
     "until that view's transfer is acknowledged? Where does the backup call ready()?",
 )
-ANSWERS_REQUESTS = Rule(
+ANSWERS_REQUESTS = RequirementByTask(
     "When there are no faults and the view does not change, the primary answers within 10 periods.",
     "Under which conditions does your handler send no Reply? Do you allow for gaps in a client's request numbers?",
     failover_hint="If a Forward or its Ack is lost, who sends which message again? What happens to the waiting "
@@ -107,7 +107,7 @@ ANSWERS_REQUESTS = Rule(
     transfer_hint="If a Transfer or its Installed is lost, who sends which message again? After a view change, do "
     "both servers agree that the transfer is finished, and on the next index?",
 )
-ANSWERS_RETRIES = Rule(
+ANSWERS_RETRIES = RequirementByTask(
     "The primary answers the retry of a request that has already been executed.",
     "The first reply may have been lost. What does your server send when it recognizes a duplicate?",
     failover_hint="What does the primary send when it recognizes a duplicate, perhaps one that it executed as the "
@@ -171,7 +171,7 @@ def exchanges(run: Run) -> list[Exchange]:
         elif event.type == "Reply" and event.dst == GATEWAY and (body["client"], body["seq"]) in numbered:
             exchange = numbered[body["client"], body["seq"]]
             answers = exchange.answers if exchange is latest[body["client"]] else exchange.late_answers
-            known = None if event.detail == RECONSTRUCTED else views.get(node, NO_VIEW)
+            known = None if event.is_reconstructed else views.get(node, NO_VIEW)
             answers.append(Answer(node, event.at, body["value"], known))
     return found
 
@@ -195,7 +195,7 @@ def without_heartbeats(trace: Trace) -> Trace:
 
 UNIQUE_VALUE = re.compile(r"\[\d+\]")  # No two requests of a trial write the same value of this form.
 SEARCH_BUDGET = Budget(steps=20_000)
-Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, Rule, str]]]
+Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, RequirementByTask, str]]]
 
 
 def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> CheckResult:
@@ -223,7 +223,7 @@ def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> 
     return inconclusive(f"No acknowledged write was ever read back{where}.")
 
 
-def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
     """Find writes that took effect twice, or whose retry got a different reply."""
     for exchange in found:
         answers = [*exchange.answers, *exchange.late_answers]
@@ -243,7 +243,7 @@ def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, 
                 )
 
 
-def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
     """Find acknowledged writes that a later request did not see, although no put can have replaced them."""
     for write in found:
         if write.answers and UNIQUE_VALUE.fullmatch(write.request.value):
@@ -262,7 +262,7 @@ def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule
                         )
 
 
-def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
     """Find replies from a server that knew it was not the primary, or whose successor had already taken over."""
     for exchange in found:
         for server, at, _value, view in exchange.answers:
@@ -282,7 +282,7 @@ def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[fl
                 )
 
 
-def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, Rule, str]]:
+def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
     """Find calls of the audit that waited too long, although there were no faults and the view did not change."""
     changes = [event for event in run.trace if event.kind == "log" and event.node == VIEW_SERVICE]
     if changes and changes[-1].detail == DATA_LOST:

@@ -18,14 +18,12 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.event import RECONSTRUCTED
 from ds101.explorer import View
 from ds101.labs.lab12.given import LOGS, Entry, Heartbeat, Member, RequestVote, Vote
 from ds101.labs.lab12.harness import HarnessPeer
 from ds101.labs.lab12.scenarios import OBSERVED_TIMEOUTS, RECOVERY_TIMEOUTS
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.stages import Aim
-from ds101.labs.stages.extra_messages import IGNORED
 from ds101.labs.stages.handler_runs import handler_runs
 from ds101.labs.stages.violations import Violations
 from ds101.text import counted
@@ -38,8 +36,8 @@ from ds101.units import Seconds
 
 
 @unique
-class Rule(Enum):
-    """A rule that the model of a node checks. Each property checks some of them."""
+class RuleGroup(Enum):
+    """The groups of rules that the model of a node checks. The value of each is the rule that it usually reports."""
 
     VOTES_FOR_BETTER_LOG = Requirement(
         "In each term, a node votes for the first eligible candidate that asks.",
@@ -101,7 +99,7 @@ class Rule(Enum):
     )
 
 
-# The model reports each of these under a member of `Rule`, but different bugs break them.
+# The model reports each of these under a member of `RuleGroup`, but different bugs break them.
 RESTARTS_AS_FOLLOWER = Requirement(
     "A leader that crashes restarts as a follower.",
     "Which role does the node have after start? Which of its attributes belong in storage, and which do not?",
@@ -198,7 +196,9 @@ def check_sent_majorities(view: View) -> CheckResult:
     for term, leader in leaders:
         voters = {leader, *(vote.voter for vote in votes if (vote.candidate, vote.term) == (leader, term))}
         if 2 * len(voters) <= len(view.nodes):
-            return broken(describe_minority(leader, term, voters, len(view.nodes)), rule=Rule.LEADS_WITH_MAJORITY.value)
+            return broken(
+                describe_minority(leader, term, voters, len(view.nodes)), rule=RuleGroup.LEADS_WITH_MAJORITY.value
+            )
     return holds() if leaders else inconclusive(NO_LEADER)
 
 
@@ -330,7 +330,7 @@ class NodeModel:
     """The model of one node. It adds the first violation of each rule to `violations`."""
 
     def __init__(
-        self, name: str, nodes: tuple[str, ...], settings: Any, violations: Violations[Rule], *, simulated: bool
+        self, name: str, nodes: tuple[str, ...], settings: Any, violations: Violations[RuleGroup], *, simulated: bool
     ) -> None:
         self.name, self.peers = name, [node for node in nodes if node != name]
         self.violations, self.simulated, self.majority = violations, simulated, len(nodes) // 2 + 1
@@ -345,10 +345,10 @@ class NodeModel:
         # As in the paper, a term must be durable once the node has sent it. Until then, a crash may erase it.
         self.min_term, self.min_term_reason = self.sent_term, f"sent a message for term {self.sent_term}"
         self.election_term = self.leader_term = self.counted_term = 0  # The latest ones since the node started.
-        self.running, self.timeout_rule = True, Rule.TIMES_OUT
+        self.running, self.timeout_rule = True, RuleGroup.TIMES_OUT
         self.handler_at, self.trigger = at, ""  # The timer or the student's own message that is being handled, if any.
         # The messages that the node must send, by type and receiver, with the start and length of the time allowed.
-        self.owed: dict[tuple[str, str], tuple[Seconds, Seconds, Rule, str]] = {}
+        self.owed: dict[tuple[str, str], tuple[Seconds, Seconds, RuleGroup, str]] = {}
         self.replied_at: dict[str, Seconds] = {}
         self.last_timeout, self.equal_timeouts = 0.0, 0
         # These only serve to name the technique that a violation may be due to.
@@ -361,7 +361,7 @@ class NodeModel:
 
     def _report(
         self,
-        rule: Rule,
+        rule: RuleGroup,
         problem: str,
         since: Seconds | None = None,
         until: Seconds = 0.0,
@@ -369,12 +369,16 @@ class NodeModel:
         requirement: Requirement | None = None,
     ) -> None:
         span = None if since is None else Span(since - self.shortest, until)
-        if self.sent_at_timeout and rule in (Rule.TIMES_OUT, Rule.TIMES_OUT_AFTER_LEADING, Rule.LEADS_PROMPTLY):
+        if self.sent_at_timeout and rule in (
+            RuleGroup.TIMES_OUT,
+            RuleGroup.TIMES_OUT_AFTER_LEADING,
+            RuleGroup.LEADS_PROMPTLY,
+        ):
             problem += f" When its election timer fired, it sent {self.sent_at_timeout}. {NO_PRE_VOTE}"
         self.violations.setdefault(rule, broken(problem, evidence=span, rule=requirement or rule.value))
 
-    def _owe(self, kind: str, receivers: list[str], at: Seconds, rule: Rule, problem: str) -> None:
-        allowed = self.shortest if rule is Rule.KEEPS_LEADING else PROMPT * self.interval
+    def _owe(self, kind: str, receivers: list[str], at: Seconds, rule: RuleGroup, problem: str) -> None:
+        allowed = self.shortest if rule is RuleGroup.KEEPS_LEADING else PROMPT * self.interval
         self.owed |= {(kind, receiver): (at, allowed, rule, problem) for receiver in receivers}
 
     def check_election_deadline(self, now: Seconds) -> None:
@@ -436,7 +440,7 @@ class NodeModel:
             log, own_log = Entry(event.body["last_log_term"], event.body["last_log_index"]), LOGS[self.name]
             if log >= own_log:
                 if is_current and term > self.spent_term:
-                    rule = Rule.VOTES_FOR_BETTER_LOG if log > own_log else Rule.VOTES_FOR_EQUAL_LOG
+                    rule = RuleGroup.VOTES_FOR_BETTER_LOG if log > own_log else RuleGroup.VOTES_FOR_EQUAL_LOG
                     problem = f"did not vote for {{}} in term {term}, although that was the first eligible candidate."
                     problem += f" {NO_STICKINESS}" if self.has_had_leader else ""
                     self._owe("Vote", [sender], event.at, rule, problem)
@@ -456,14 +460,14 @@ class NodeModel:
             if wins and term == self.election_term == self.min_term:
                 names = ", ".join(sorted(voters))
                 problem = f"had a majority in term {term} ({names}), but it did not send {{}} a heartbeat right away."
-                self._owe("Heartbeat", self.peers, event.at, Rule.LEADS_PROMPTLY, problem)
+                self._owe("Heartbeat", self.peers, event.at, RuleGroup.LEADS_PROMPTLY, problem)
 
     def _send(self, event: Event, term: int) -> None:
         if event.type == "Vote" and event.body["granted"]:
             self.may_reset_at = event.at  # Repeating a vote may reset the timer. Only the first grant must reset it.
             if (term, event.dst) not in self.requests:
                 problem = f"{self.name} voted for {event.dst} in term {term} without a current request for that term."
-                self._report(Rule.VOTES_ON_REQUEST, problem)
+                self._report(RuleGroup.VOTES_ON_REQUEST, problem)
             elif term < self.min_term:
                 return  # A repeated vote is the only message that may have an old term.
             if self.owed.pop(("Vote", event.dst), None):
@@ -471,14 +475,14 @@ class NodeModel:
         if term < self.min_term:
             problem = f"{self.name} sent a {event.type} for term {term} after it had {self.min_term_reason}."
             problem += f" {NO_STICKINESS}" if self.ignored_term == self.min_term else ""
-            self._report(Rule.SENDS_CURRENT_TERM, problem)
+            self._report(RuleGroup.SENDS_CURRENT_TERM, problem)
         if event.type == "RequestVote":
             if term != self.election_term:
                 self._start_election(event, term)
             self.owed.pop(("RequestVote", event.dst), None)
         elif term > self.max_term:
             problem = f"{self.name} sent a {event.type} for term {term}, although its term was {self.max_term}."
-            self._report(Rule.SENDS_CURRENT_TERM, problem, requirement=NO_INVENTED_TERM)
+            self._report(RuleGroup.SENDS_CURRENT_TERM, problem, requirement=NO_INVENTED_TERM)
         self._enter(term, event)
         self.max_term, self.sent_term = self.min_term, max(self.sent_term, term)
         if event.type == "Heartbeat":
@@ -488,42 +492,48 @@ class NodeModel:
         action, waited = f"{self.name} started an election for term {term}", event.at - self.reset_at
         if not self.min_term < term <= self.max_term + 1:
             previous = self.min_term if term <= self.min_term else self.max_term
-            self._report(Rule.INCREMENTS_TERM, f"{action}, although its previous term was {previous}.")
+            self._report(RuleGroup.INCREMENTS_TERM, f"{action}, although its previous term was {previous}.")
         if waited < self.shortest - TIMER_TOLERANCE:
             problem = (
                 f"{action} only {1000 * waited:.0f} ms after it had {self.reset_reason}. "
                 f"The minimum timeout was {1000 * self.shortest:.0f} ms."
             )
-            self._report(Rule.TIMES_OUT, problem, self.reset_at, event.at, requirement=WAITS_FOR_TIMEOUT)
-        if self.simulated and any(rule is Rule.KEEPS_LEADING for _, _, rule, _ in self.owed.values()):
+            self._report(RuleGroup.TIMES_OUT, problem, self.reset_at, event.at, requirement=WAITS_FOR_TIMEOUT)
+        if self.simulated and any(rule is RuleGroup.KEEPS_LEADING for _, _, rule, _ in self.owed.values()):
             problem = f"{action}, although it was the leader of term {self.leader_term}. {STEP_DOWN_RULE}"
-            self._report(Rule.KEEPS_LEADING, problem, self.reset_at, event.at, requirement=LEADER_DOES_NOT_CAMPAIGN)
+            self._report(
+                RuleGroup.KEEPS_LEADING, problem, self.reset_at, event.at, requirement=LEADER_DOES_NOT_CAMPAIGN
+            )
         self.equal_timeouts = 1 + self.equal_timeouts * (abs(waited - self.last_timeout) < 1e-6)
         if self.equal_timeouts == MAX_EQUAL_TIMEOUTS:
             problem = f"{self.name} used an election timeout of {waited:.3f} s {MAX_EQUAL_TIMEOUTS} times in a row."
-            self._report(Rule.RANDOMIZES_TIMEOUT, problem, event.at - 2 * waited, event.at)
+            self._report(RuleGroup.RANDOMIZES_TIMEOUT, problem, event.at - 2 * waited, event.at)
         self._enter(term, event)
         self.election_term, self.spent_term = term, max(self.spent_term, term)
-        self.last_timeout, self.timeout_rule, self.sent_at_timeout = waited, Rule.TIMES_OUT, ""
+        self.last_timeout, self.timeout_rule, self.sent_at_timeout = waited, RuleGroup.TIMES_OUT, ""
         self._require_reset(self.handler_at, "started its previous election")
-        self._owe("RequestVote", self.peers, event.at, Rule.ASKS_ALL_PEERS, f"did not ask {{}} to vote in term {term}.")
+        self._owe(
+            "RequestVote", self.peers, event.at, RuleGroup.ASKS_ALL_PEERS, f"did not ask {{}} to vote in term {term}."
+        )
 
     def _lead(self, event: Event, term: int) -> None:
         if term != self.leader_term:
             if len(voters := self.voters.get(term, {self.name})) < self.majority:
-                self._report(Rule.LEADS_WITH_MAJORITY, describe_minority(self.name, term, voters, len(self.peers) + 1))
+                self._report(
+                    RuleGroup.LEADS_WITH_MAJORITY, describe_minority(self.name, term, voters, len(self.peers) + 1)
+                )
             elif term > self.counted_term:
                 problem = f"{self.name} still acted as the leader of term {term} after it restarted."
-                self._report(Rule.LEADS_WITH_MAJORITY, problem, requirement=RESTARTS_AS_FOLLOWER)
+                self._report(RuleGroup.LEADS_WITH_MAJORITY, problem, requirement=RESTARTS_AS_FOLLOWER)
             self.leader_term, self.replied_at = term, dict.fromkeys(self.peers, event.at)
             self.has_had_leader = True
         # With CheckQuorum, a leader that has no recent replies from a majority may step down before its next heartbeat.
-        self.may_reset_at, self.timeout_rule = event.at + self.interval, Rule.TIMES_OUT_AFTER_LEADING
+        self.may_reset_at, self.timeout_rule = event.at + self.interval, RuleGroup.TIMES_OUT_AFTER_LEADING
         self.owed.pop(("Heartbeat", event.dst), None)
         recent = event.at + self.interval - self.shortest + TIMER_TOLERANCE
         if term >= self.max_term and 1 + sum(at > recent for at in self.replied_at.values()) >= self.majority:
             problem = f"was the leader of term {term}, but it sent {{}} no heartbeat for a minimum election timeout."
-            self._owe("Heartbeat", [event.dst], event.at, Rule.KEEPS_LEADING, f"{problem} {STEP_DOWN_RULE}")
+            self._owe("Heartbeat", [event.dst], event.at, RuleGroup.KEEPS_LEADING, f"{problem} {STEP_DOWN_RULE}")
 
 
 # Running the reference model over a trace, and reducing a failing trace to the protocol's own events.
@@ -533,7 +543,7 @@ NODE_KINDS = ("start", "restart", "crash", "pause", "resume", "fire")
 MIN_NODES = 3  # Shrinking tries smaller clusters, which are outside the system model.
 
 
-def check_rules(run: Run, *rules: Rule, needs: tuple[str, ...] = ()) -> CheckResult:
+def check_rules(run: Run, *rules: RuleGroup, needs: tuple[str, ...] = ()) -> CheckResult:
     """Return the earliest violation of the rules. Otherwise, they hold if the student's code sent a type in `needs`."""
     violations, sent_types = run.analysis(_run_models)
     if needs and sent_types.isdisjoint(needs):
@@ -541,8 +551,8 @@ def check_rules(run: Run, *rules: Rule, needs: tuple[str, ...] = ()) -> CheckRes
     return violations.earliest(rules, default=holds())
 
 
-def _run_models(run: Run) -> tuple[Violations[Rule], set[str]]:
-    violations = Violations[Rule]()
+def _run_models(run: Run) -> tuple[Violations[RuleGroup], set[str]]:
+    violations = Violations[RuleGroup]()
     nodes, sent_types, highest_term = tuple(run.classes), set(), 0
     own = own_types(run)
     models = {
@@ -555,7 +565,7 @@ def _run_models(run: Run) -> tuple[Violations[Rule], set[str]]:
             continue
         if event.kind in ("send", "deliver") and event.type in MESSAGES and event.src != event.dst:
             highest_term = max(highest_term, event.body["term"])
-            if event.detail == RECONSTRUCTED:  # The time of such a send is unknown.
+            if event.is_reconstructed:  # The time of such a send is unknown.
                 model.max_term = max(model.max_term, event.body["term"])
                 continue
             if event.kind == "send":
@@ -574,8 +584,8 @@ def _run_models(run: Run) -> tuple[Violations[Rule], set[str]]:
 
 def _attempted_type(event: Event) -> str:
     """Return the type of the message that a node sent, even if a test peer ignored it, or else an empty string."""
-    if event.kind == "log" and event.detail.startswith(IGNORED):
-        return event.detail.removeprefix(IGNORED).partition(" ")[0]
+    if event.ignored_message:
+        return event.ignored_message[0]
     return event.type if event.kind == "send" else ""
 
 

@@ -15,7 +15,7 @@ from ds101.labs.lab12.analysis import (
     MESSAGES,
     ONE_VOTE,
     WAITS_FOR_TIMEOUT,
-    Rule,
+    RuleGroup,
     StablePeriod,
     check_claimed_logs,
     check_rules,
@@ -67,7 +67,9 @@ def vote_granting(run: Run) -> CheckResult:
     """In each term, a voter votes for the first eligible candidate that asks, and for no other candidate, even across
     crashes. It may repeat that vote. A request from an earlier term is not eligible.
     """
-    return first_broken(check_rules(run, Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_ON_REQUEST), check_single_votes(run))
+    return first_broken(
+        check_rules(run, RuleGroup.VOTES_FOR_BETTER_LOG, RuleGroup.VOTES_ON_REQUEST), check_single_votes(run)
+    )
 
 
 @property_of(
@@ -85,7 +87,9 @@ def log_comparison(run: Run) -> CheckResult:
     """A voter votes for a candidate whose log is at least as up to date as its own, and never for a candidate whose log
     is less up to date.
     """
-    return first_broken(check_rules(run, Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_FOR_EQUAL_LOG), check_voters_logs(run))
+    return first_broken(
+        check_rules(run, RuleGroup.VOTES_FOR_BETTER_LOG, RuleGroup.VOTES_FOR_EQUAL_LOG), check_voters_logs(run)
+    )
 
 
 # Task 2: a candidate starts elections on time, and becomes leader exactly when it has a majority.
@@ -108,7 +112,13 @@ def vote_counting(run: Run) -> CheckResult:
     the last entry of its log. It becomes leader as soon as it has received votes for its term from a majority of all
     nodes, and not before. Each vote counts once, including its own.
     """
-    rules = (Rule.INCREMENTS_TERM, Rule.ASKS_ALL_PEERS, Rule.LEADS_WITH_MAJORITY, Rule.LEADS_PROMPTLY, Rule.TIMES_OUT)
+    rules = (
+        RuleGroup.INCREMENTS_TERM,
+        RuleGroup.ASKS_ALL_PEERS,
+        RuleGroup.LEADS_WITH_MAJORITY,
+        RuleGroup.LEADS_PROMPTLY,
+        RuleGroup.TIMES_OUT,
+    )
     return first_broken(check_claimed_logs(run), check_rules(run, *rules, needs=("Heartbeat",)))
 
 
@@ -164,7 +174,7 @@ def election_timeout(run: Run) -> CheckResult:
     election timeout: no earlier than the minimum, and no later than twice the maximum. Repeating a vote may reset the
     timer, but it does not have to.
     """
-    rules = (Rule.TIMES_OUT, Rule.TIMES_OUT_AFTER_LEADING, Rule.RANDOMIZES_TIMEOUT)
+    rules = (RuleGroup.TIMES_OUT, RuleGroup.TIMES_OUT_AFTER_LEADING, RuleGroup.RANDOMIZES_TIMEOUT)
     return check_rules(run, *rules, needs=("RequestVote",))
 
 
@@ -185,7 +195,12 @@ def leader_stability(run: Run) -> CheckResult:
     heartbeats. Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every running
     node and the term no longer changes, if a majority is running and delays are below a tenth of the minimum timeout.
     """
-    rules = (Rule.VOTES_FOR_BETTER_LOG, Rule.VOTES_FOR_EQUAL_LOG, Rule.LEADS_PROMPTLY, Rule.KEEPS_LEADING)
+    rules = (
+        RuleGroup.VOTES_FOR_BETTER_LOG,
+        RuleGroup.VOTES_FOR_EQUAL_LOG,
+        RuleGroup.LEADS_PROMPTLY,
+        RuleGroup.KEEPS_LEADING,
+    )
     return first_broken(check_rules(run, *rules), _check_stable_period(stable_period(run)))
 
 
@@ -329,7 +344,7 @@ def term_monotonicity(run: Run) -> CheckResult:
     """A node that receives a message with a higher term moves to that term, and then sends no message with a lower
     term, except to repeat a vote. A term that the node has sent survives a crash. An election moves to the next term.
     """
-    return check_rules(run, Rule.SENDS_CURRENT_TERM, Rule.INCREMENTS_TERM, needs=MESSAGES)
+    return check_rules(run, RuleGroup.SENDS_CURRENT_TERM, RuleGroup.INCREMENTS_TERM, needs=MESSAGES)
 
 
 @property_of(
@@ -347,7 +362,7 @@ def leader_quorum(run: Run) -> CheckResult:
     """A node sends heartbeats in a term only after it has received votes in that term from a majority of all nodes.
     Each vote counts once, including its own. A leader that crashes restarts as a follower.
     """
-    return check_rules(run, Rule.LEADS_WITH_MAJORITY, needs=("Heartbeat",))
+    return check_rules(run, RuleGroup.LEADS_WITH_MAJORITY, needs=("Heartbeat",))
 
 
 @property_of(
@@ -426,25 +441,30 @@ def _crashed_in(run: Run, trigger: Event) -> bool:
 PRE_VOTE = RuledOut(
     "This lab rules out pre-vote: the election timeout itself starts the election, with a RequestVote.",
     "Increment the term and ask for real votes as soon as the timer fires. You may use pre-vote in lab13.",
-    symptoms=(Rule.TIMES_OUT.value, Rule.TIMES_OUT_AFTER_LEADING.value, Rule.LEADS_PROMPTLY.value, WAITS_FOR_TIMEOUT),
+    symptoms=(
+        RuleGroup.TIMES_OUT.value,
+        RuleGroup.TIMES_OUT_AFTER_LEADING.value,
+        RuleGroup.LEADS_PROMPTLY.value,
+        WAITS_FOR_TIMEOUT,
+    ),
     find=_find_pre_vote,
 )
 STICKINESS = RuledOut(
     "This lab rules out leader stickiness: a node considers every candidate, even while it has a leader.",
     "Adopt the candidate's term and decide on the vote as usual. You may use leader stickiness in lab13.",
     symptoms=(
-        Rule.VOTES_FOR_BETTER_LOG.value,
-        Rule.VOTES_FOR_EQUAL_LOG.value,
-        Rule.SENDS_CURRENT_TERM.value,
-        Rule.INCREMENTS_TERM.value,
-        Rule.TIMES_OUT.value,
-        Rule.TIMES_OUT_AFTER_LEADING.value,
+        RuleGroup.VOTES_FOR_BETTER_LOG.value,
+        RuleGroup.VOTES_FOR_EQUAL_LOG.value,
+        RuleGroup.SENDS_CURRENT_TERM.value,
+        RuleGroup.INCREMENTS_TERM.value,
+        RuleGroup.TIMES_OUT.value,
+        RuleGroup.TIMES_OUT_AFTER_LEADING.value,
     ),
     find=_find_stickiness,
 )
 TRANSFER = no_transfer(
     "Heartbeat",
-    Rule.KEEPS_LEADING.value,
+    RuleGroup.KEEPS_LEADING.value,
     LEADER_DOES_NOT_CAMPAIGN,
     WAITS_FOR_TIMEOUT,
     ELECTS_LEADER,

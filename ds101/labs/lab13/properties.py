@@ -21,7 +21,7 @@ from ds101.labs.lab13.analysis.checks import (
     delayed_arrivals,
     responsive,
 )
-from ds101.labs.lab13.analysis.protocol_monitor import FROM_LEADER, Leadership, Monitor, Rule
+from ds101.labs.lab13.analysis.protocol_monitor import FROM_LEADER, Leadership, Monitor, RuleGroup
 from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.harness import STUDENT, Timing, peers_in
 from ds101.labs.lab13.scenarios.systems import FEW_REQUESTS, MANY_REQUESTS, REPLICATION_INTERVALS
@@ -132,7 +132,7 @@ def commit_rule(run: Run) -> CheckResult:
     otherwise it answers NotLeader. It keeps the entries that it has sent. Its commit index never moves backward, and
     advances only as an earlier leader directed or to an entry from its own term that a majority stores.
     """
-    return run.analysis(Monitor).result(Rule.ELECTION, Rule.REDIRECT, Rule.COMMIT, Rule.LOG)
+    return run.analysis(Monitor).result(RuleGroup.ELECTION, RuleGroup.REDIRECT, RuleGroup.COMMIT, RuleGroup.LOG)
 
 
 @property_of(
@@ -154,7 +154,7 @@ def log_replication(run: Run) -> CheckResult:
     monitor = run.analysis(Monitor)
     gaps = [result for leadership in monitor.leaderships.values() for result in _heartbeat_gaps(run, leadership)]
     results = list(_quiet_periods(run)) or [inconclusive("The run had no long period without faults.")]
-    checked = (monitor.result(Rule.HEARTBEAT), *gaps, *results)
+    checked = (monitor.result(RuleGroup.HEARTBEAT), *gaps, *results)
     violations = [result for result in checked if result.verdict is Verdict.BROKEN]
     return min(violations, key=lambda violation: violation.evidence.end, default=results[-1])
 
@@ -250,7 +250,7 @@ def election_safety(run: Run) -> CheckResult:
     """A node votes at most once per term, and it is the leader only from when it has the votes of a majority in its
     term until it sees a higher term. There is at most one leader per term.
     """
-    return run.analysis(Monitor).result(Rule.ELECTION)
+    return run.analysis(Monitor).result(RuleGroup.ELECTION)
 
 
 @property_of(
@@ -267,7 +267,7 @@ def log_matching(run: Run) -> CheckResult:
     """If two logs have an entry with the same index and term, they are identical up to that entry. Nodes follow the
     rules of tasks 1 and 2 for storing and committing entries, and every later leader has each committed entry.
     """
-    return run.analysis(Monitor).result(Rule.LOG, Rule.COMMIT, Rule.ACCEPT)
+    return run.analysis(Monitor).result(RuleGroup.LOG, RuleGroup.COMMIT, RuleGroup.ACCEPT)
 
 
 @property_of(
@@ -366,7 +366,7 @@ def snapshot_catch_up(run: Run) -> CheckResult:
     """
     if run.settings.get("scripted"):
         return first_broken(check_availability(run), check_replies(run, "AppendEntries"))
-    return first_broken(run.analysis(Monitor).result(Rule.ACCEPT), check_availability(run))
+    return first_broken(run.analysis(Monitor).result(RuleGroup.ACCEPT), check_availability(run))
 
 
 @property_of(
@@ -383,7 +383,9 @@ def snapshot_safety(run: Run) -> CheckResult:
     """With log compaction, the safety properties of task 3 still hold. No node loses an entry that it has acknowledged,
     or acknowledges a snapshot from an earlier term.
     """
-    return first_broken(run.analysis(Monitor).result(Rule.ELECTION, Rule.COMMIT, Rule.LOG), check_linearizable(run))
+    return first_broken(
+        run.analysis(Monitor).result(RuleGroup.ELECTION, RuleGroup.COMMIT, RuleGroup.LOG), check_linearizable(run)
+    )
 
 
 # The extensions of Raft that this lab rules out, and how to recognize each one in a run.

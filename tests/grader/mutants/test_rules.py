@@ -37,7 +37,7 @@ def change_property(monkeypatch, lab, title, **changes):
         pytest.param("lab01", "_check_expiry: violation", id="a recurring delay"),
         pytest.param("lab09", "linearizability across views > lost_writes", id="a condition"),
         pytest.param("lab09", "linearizability across views > is_linearizable", id="a flag"),
-        pytest.param("lab13", "a leader counts > Rule.REDIRECT", id="a member of Rule"),
+        pytest.param("lab13", "a leader counts > RuleGroup.REDIRECT", id="a rule group"),
         pytest.param("lab12", "a majority first > model checker > check_sent_majorities", id="a separate oracle"),
     ],
 )

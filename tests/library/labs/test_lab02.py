@@ -30,7 +30,7 @@ from ds101.labs.lab02 import (
     lost_reply,
 )
 from ds101.labs.lab02.analysis.checks import _analyze, state_growth
-from ds101.labs.lab02.analysis.requirements import Rule
+from ds101.labs.lab02.analysis.requirements import RuleGroup
 from ds101.labs.lab02.harness import with_reliable_passengers
 from ds101.labs.lab02.scenarios import MIN_DEADLINE, passengers
 from ds101.labs.stages.student_nodes import Measure, Measured, measurable
@@ -45,7 +45,7 @@ RESTART = "restart"
 FIRST, SECOND = Request("n2", 1, "A"), Request("n2", 2, "A")
 
 
-def server_violations(*steps: Any, volatile: bool = False) -> set[Rule]:
+def server_violations(*steps: Any, volatile: bool = False) -> set[RuleGroup]:
     """Analyze a run in which each step is a restart, or a message to the server followed by its answers."""
     run = TraceBuilder()
     for messages in steps:
@@ -67,18 +67,21 @@ def server_violations(*steps: Any, volatile: bool = False) -> set[Rule]:
         ([(FIRST,), RESTART, (Read("A"), Charges("A", 0))], None),
         ([(FIRST,), RESTART, (Read("A"), Charges("A", 1))], None),
         ([(SECOND, Reply(2, "A", 1)), (FIRST, Cancelled(1))], None),
-        ([(FIRST,), RESTART, (FIRST, Reply(1, "A", 2))], Rule.AT_MOST_ONCE),
-        ([(FIRST, Reply(1, "A", 1)), (FIRST, Reply(1, "A", 2))], Rule.AT_MOST_ONCE),
-        ([(FIRST, Reply(1, "A", 1)), RESTART, (Read("A"), Charges("A", 0))], Rule.DURABILITY),
-        ([(FIRST, Reply(1, "A", 1)), (SECOND, Reply(2, "A", 1))], Rule.DURABILITY),
-        ([(Cancel("n2", 1), Cancelled(1)), (FIRST, Reply(1, "A", 1))], Rule.FINAL_CANCELLATION),
-        ([(FIRST,), RESTART, (Read("A"), Charges("A", 1)), (Cancel("n2", 1), Cancelled(1))], Rule.FINAL_CANCELLATION),
-        ([(FIRST, Reply(1, "A", 1)), (FIRST,)], Rule.RESPONSIVENESS),
-        ([(FIRST, Cancelled(1))], Rule.RESPONSIVENESS),
-        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(2, "A", 1))], Rule.RESPONSIVENESS),
+        ([(FIRST,), RESTART, (FIRST, Reply(1, "A", 2))], RuleGroup.AT_MOST_ONCE),
+        ([(FIRST, Reply(1, "A", 1)), (FIRST, Reply(1, "A", 2))], RuleGroup.AT_MOST_ONCE),
+        ([(FIRST, Reply(1, "A", 1)), RESTART, (Read("A"), Charges("A", 0))], RuleGroup.DURABILITY),
+        ([(FIRST, Reply(1, "A", 1)), (SECOND, Reply(2, "A", 1))], RuleGroup.DURABILITY),
+        ([(Cancel("n2", 1), Cancelled(1)), (FIRST, Reply(1, "A", 1))], RuleGroup.FINAL_CANCELLATION),
+        (
+            [(FIRST,), RESTART, (Read("A"), Charges("A", 1)), (Cancel("n2", 1), Cancelled(1))],
+            RuleGroup.FINAL_CANCELLATION,
+        ),
+        ([(FIRST, Reply(1, "A", 1)), (FIRST,)], RuleGroup.RESPONSIVENESS),
+        ([(FIRST, Cancelled(1))], RuleGroup.RESPONSIVENESS),
+        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(2, "A", 1))], RuleGroup.RESPONSIVENESS),
     ],
 )
-def test_the_server_model_blames_only_the_rule_that_was_violated(steps: list[Any], rule: Rule | None) -> None:
+def test_the_server_model_blames_only_the_rule_that_was_violated(steps: list[Any], rule: RuleGroup | None) -> None:
     assert server_violations(*steps) == {rule} - {None}
 
 
@@ -86,7 +89,7 @@ def test_an_incarnation_accepts_only_its_own_number_which_must_increase() -> Non
     announced, addressed = (FIRST, Refused(1, 7)), (replace(FIRST, incarnation=7), Reply(1, "A", 1))
     assert not server_violations(announced, addressed, RESTART, (SECOND, Refused(2, 70)), volatile=True)
     for steps in ([(FIRST, Reply(1, "A", 1))], [announced, RESTART, announced], [announced, RESTART, addressed]):
-        assert server_violations(*steps, volatile=True) == {Rule.FENCING}
+        assert server_violations(*steps, volatile=True) == {RuleGroup.FENCING}
 
 
 def test_on_real_processes_a_request_may_be_executed_although_its_delivery_was_not_recorded() -> None:
@@ -97,7 +100,7 @@ def test_on_real_processes_a_request_may_be_executed_although_its_delivery_was_n
     assert _analyze(run.trace(), False, True).violations
 
 
-def client_violations(*steps: tuple[float, Message], volatile: bool = False) -> set[Rule]:
+def client_violations(*steps: tuple[float, Message], volatile: bool = False) -> set[RuleGroup]:
     """Analyze a call with a deadline of one second. The network loses each message that is not answered at once."""
     run = TraceBuilder(delay=0.001)
     run.message("ada.1", "n2", Charge("A", 1.0), 0.0)
@@ -109,7 +112,7 @@ def client_violations(*steps: tuple[float, Message], volatile: bool = False) -> 
             src, dst = ("n1", "n2") if isinstance(message, Reply | Cancelled) else ("n2", "ada.1")
             run.message(src, dst, message, at)
     run.event("log", "n1", at=10.0)
-    return set(_analyze(run.trace(), volatile, True).violations) - {Rule.RESPONSIVENESS}
+    return set(_analyze(run.trace(), volatile, True).violations) - {RuleGroup.RESPONSIVENESS}
 
 
 RETRIES = [(0.01, FIRST), (0.3, FIRST), (0.6, FIRST)]
@@ -123,31 +126,31 @@ CANCEL = (0.9, Cancel("n2", 1))
         ([*RETRIES, CANCEL, (0.92, Unknown())], None),
         ([*RETRIES, CANCEL, (0.91, Cancelled(1)), (0.92, Failed())], None),
         ([*RETRIES, CANCEL, (0.91, Reply(1, "A", 1)), (0.92, Done("A", 1))], None),
-        ([*RETRIES, CANCEL], Rule.TIMELY_OUTCOME),
-        ([*RETRIES, CANCEL, (1.05, Unknown())], Rule.TIMELY_OUTCOME),
-        ([*RETRIES, CANCEL, (0.95, Unknown()), (0.96, Unknown())], Rule.TIMELY_OUTCOME),
-        ([*RETRIES[:2], CANCEL, (1.0, Unknown())], Rule.TIMELY_OUTCOME),
-        ([*RETRIES[::2], CANCEL, (1.0, Unknown())], Rule.TIMELY_OUTCOME),
-        ([*RETRIES, CANCEL, (0.91, Reply(1, "A", 1)), (1.0, Unknown())], Rule.TIMELY_OUTCOME),
-        ([*RETRIES, (1.0, Unknown())], Rule.JUSTIFIED_FAILURE),
-        ([*RETRIES, CANCEL, (0.92, Failed())], Rule.JUSTIFIED_FAILURE),
-        ([*RETRIES, (0.7, SECOND), CANCEL, (1.0, Unknown())], Rule.AT_MOST_ONCE),
-        ([*RETRIES, (0.7, Reply(1, "A", 1)), (0.8, Done("A", 2))], Rule.MATCHING_REPLY),
+        ([*RETRIES, CANCEL], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES, CANCEL, (1.05, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES, CANCEL, (0.95, Unknown()), (0.96, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES[:2], CANCEL, (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES[::2], CANCEL, (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES, CANCEL, (0.91, Reply(1, "A", 1)), (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES, (1.0, Unknown())], RuleGroup.JUSTIFIED_FAILURE),
+        ([*RETRIES, CANCEL, (0.92, Failed())], RuleGroup.JUSTIFIED_FAILURE),
+        ([*RETRIES, (0.7, SECOND), CANCEL, (1.0, Unknown())], RuleGroup.AT_MOST_ONCE),
+        ([*RETRIES, (0.7, Reply(1, "A", 1)), (0.8, Done("A", 2))], RuleGroup.MATCHING_REPLY),
     ],
 )
-def test_the_client_model_blames_only_the_rule_that_was_violated(steps: list[Any], rule: Rule | None) -> None:
+def test_the_client_model_blames_only_the_rule_that_was_violated(steps: list[Any], rule: RuleGroup | None) -> None:
     assert client_violations(*steps) == {rule} - {None}
 
 
 def test_an_operation_may_be_addressed_to_only_one_incarnation() -> None:
-    def addressed_to(*incarnations: int) -> set[Rule]:
+    def addressed_to(*incarnations: int) -> set[RuleGroup]:
         requests = [
             (at, replace(FIRST, incarnation=number)) for (at, _), number in zip(RETRIES, incarnations, strict=True)
         ]
         return client_violations(*requests, CANCEL, (1.0, Unknown()), volatile=True)
 
     assert not addressed_to(0, 3, 3)
-    assert addressed_to(0, 3, 4) == {Rule.AT_MOST_ONCE}
+    assert addressed_to(0, 3, 4) == {RuleGroup.AT_MOST_ONCE}
 
 
 def test_a_reader_never_has_two_passengers() -> None:

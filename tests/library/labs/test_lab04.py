@@ -7,7 +7,7 @@ import pytest
 from autograder.mutants import listed, mutant_named, reference
 from autograder.mutants.lab04 import PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
-from ds101.labs.lab04.analysis import Monitor, Rule
+from ds101.labs.lab04.analysis import Monitor, RuleGroup
 from ds101.labs.lab04.harness import behind
 from ds101.labs.lab04.properties import health_checks, least_outstanding, one_reply, round_robin
 from ds101.labs.lab04.scenarios import stream
@@ -40,7 +40,7 @@ def test_a_backend_that_is_down_is_skipped_and_used_again_after_its_restart():
 
 
 def test_a_request_to_a_dead_backend_breaks_only_the_rule_for_health_checks():
-    assert Monitor(run_of(buggy("no eviction"), crash=True)).violations.keys() == {Rule.HEALTH}
+    assert Monitor(run_of(buggy("no eviction"), crash=True)).violations.keys() == {RuleGroup.HEALTH}
 
 
 def test_the_margin_for_real_processes_extends_the_deadlines():
@@ -87,7 +87,7 @@ def test_a_balancer_may_time_out_its_attempts_with_a_timer_of_its_own():
 @pytest.mark.parametrize(("factor", "problem"), [(0.9, "was still waiting"), (1.1, "had not replied Failed")])
 def test_a_timer_of_its_own_must_be_neither_early_nor_late(factor, problem):
     balancer, *_ = with_single_timer({"self.turn = 0": f"self.turn = 0\n        self.TIMEOUT *= {factor}"})
-    assert problem in Monitor(run_of(balancer, service=(5.0,))).violations[Rule.REPLY].headline
+    assert problem in Monitor(run_of(balancer, service=(5.0,))).violations[RuleGroup.REPLY].headline
 
 
 def test_the_budget_applies_to_a_balancer_with_a_timer_of_its_own():

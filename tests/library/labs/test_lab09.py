@@ -58,7 +58,7 @@ def test_the_earliest_violation_of_any_condition_is_reported(monkeypatch, depose
 
 
 def test_a_task_without_its_own_hint_gets_that_of_the_previous_task():
-    rule = analysis.Rule("Statement.", "one", failover_hint="two")
+    rule = analysis.RequirementByTask("Statement.", "one", failover_hint="two")
     assert [rule.requirement(backups).hint for backups in ("never", "first", "always")] == ["one", "two", "two"]
 
 

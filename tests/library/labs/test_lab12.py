@@ -16,7 +16,7 @@ from ds101.errors import Mistake
 from ds101.history import History
 from ds101.labs import judge
 from ds101.labs.lab12 import LAB, Heartbeat, HeartbeatReply, Member, RequestVote, Vote, forgotten_vote, reigns
-from ds101.labs.lab12.analysis import Rule, check_rules
+from ds101.labs.lab12.analysis import RuleGroup, check_rules
 from ds101.labs.lab12.harness import FAST, HarnessPeer, whole_cluster
 from ds101.labs.lab12.properties import (
     election_restriction,
@@ -191,7 +191,7 @@ YES, NO = Vote(3, True), Vote(3, False)
             "n1 sent heartbeats in term 3 with only 1 vote out of 4 (from itself).",
         ),
         (
-            lambda run: check_rules(run, Rule.LEADS_PROMPTLY),
+            lambda run: check_rules(run, RuleGroup.LEADS_PROMPTLY),
             [("n1", "n2", request(3)), ("n2", "n1", YES), ("n3", "n1", YES), ("n4", "n1", YES)],
             "n1 had a majority in term 3 (n1, n2, n3), but it did not send n2 a heartbeat right away.",
         ),
@@ -215,8 +215,11 @@ def test_the_earliest_violation_is_reported_whatever_the_order_of_the_rules() ->
     builder.message("n1", "n2", Vote(2, True))
     builder.message("n1", "n2", Heartbeat(2))
     run = run_of(builder, students=("n1",))
-    assert check_rules(run, Rule.LEADS_WITH_MAJORITY).rule == Rule.LEADS_WITH_MAJORITY.value
-    assert check_rules(run, Rule.LEADS_WITH_MAJORITY, Rule.VOTES_ON_REQUEST).rule == Rule.VOTES_ON_REQUEST.value
+    assert check_rules(run, RuleGroup.LEADS_WITH_MAJORITY).rule == RuleGroup.LEADS_WITH_MAJORITY.value
+    assert (
+        check_rules(run, RuleGroup.LEADS_WITH_MAJORITY, RuleGroup.VOTES_ON_REQUEST).rule
+        == RuleGroup.VOTES_ON_REQUEST.value
+    )
 
 
 def test_a_voter_that_votes_only_for_a_favorite_candidate_fails() -> None:

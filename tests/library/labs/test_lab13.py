@@ -28,7 +28,7 @@ from ds101.labs.lab13 import (
 )
 from ds101.labs.lab13.analysis import requirements
 from ds101.labs.lab13.analysis.checks import check_linearizable
-from ds101.labs.lab13.analysis.protocol_monitor import Monitor, Rule
+from ds101.labs.lab13.analysis.protocol_monitor import Monitor, RuleGroup
 from ds101.labs.lab13.given import OLDER, InstallSnapshot, is_reply
 from ds101.labs.lab13.harness import FAST
 from ds101.labs.lab13.properties import (
@@ -209,7 +209,7 @@ def test_a_vote_that_a_crash_kept_from_being_sent_may_be_repeated(candidate: str
     exchange(builder, *elected("n1", "n2", 3))
     exchange(builder, "n1", "n3", sends(3, (0, 0), 3), AppendReply(3, True, 1))
     exchange(builder, *elected("n1", "n3", 3))
-    assert Monitor(run_of(builder)).result(Rule.LOG).verdict is verdict
+    assert Monitor(run_of(builder)).result(RuleGroup.LOG).verdict is verdict
 
 
 @pytest.mark.parametrize(("is_interrupted", "verdict"), [(True, HOLDS), (False, BROKEN)])
@@ -221,7 +221,7 @@ def test_a_crash_during_an_election_timeout_may_hide_any_higher_term(is_interrup
     builder.event("restart", "n3")
     exchange(builder, "n1", "n3", sends(3, (0, 0)), AppendReply(4, False, 0))
     builder.message("n3", "n1", RequestVote(8, 0, 0))
-    assert Monitor(run_of(builder)).result(Rule.HEARTBEAT).verdict is verdict
+    assert Monitor(run_of(builder)).result(RuleGroup.HEARTBEAT).verdict is verdict
 
 
 def test_violations_of_election_safety_are_reported() -> None:
@@ -261,13 +261,13 @@ def test_entries_inside_a_snapshot_may_be_acknowledged_with_either_index(index: 
 
 
 def test_a_reply_must_match_the_committed_log_unless_the_client_has_moved_on() -> None:
-    def error(*exchanges: tuple[Any, ...], group: Rule = Rule.REPLY) -> str:
+    def error(*exchanges: tuple[Any, ...], group: RuleGroup = RuleGroup.REPLY) -> str:
         return Monitor(led(*STORED, *exchanges)).result(group).headline
 
     write, later = Request("ada", 1, "x", "a"), Request("ada", 2, "x")
     assert not error(("ada.1", "n1", write, Reply("a")))
     assert "gives 'a'" in error(("ada.1", "n1", write, Reply(None)))
-    assert "before that request was committed" in error(("ada.1", "n1", later, Reply("a")), group=Rule.TECHNIQUE)
+    assert "before that request was committed" in error(("ada.1", "n1", later, Reply("a")), group=RuleGroup.TECHNIQUE)
     assert "before that request was committed" in error(("ada.1", "n1", Request("ada", 2, "x", "b"), Reply("b")))
     assert not error(("ada.1", "n1", later), ("ada.2", "n1", write, Reply(None)))
 

@@ -9,7 +9,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds, inconcl
 from ds101.explorer import View
 from ds101.labs.lab02.analysis import requirements
 from ds101.labs.lab02.analysis.client_model import ClientModel
-from ds101.labs.lab02.analysis.requirements import Findings, Rule
+from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
 from ds101.labs.stages import Aim
@@ -22,10 +22,10 @@ from ds101.trials import Run
 MAX_GROWTH = 1.1
 # A solution that does almost nothing violates almost nothing, so a property holds only in a run that exercised it.
 NOT_EXERCISED = {
-    Rule.AT_MOST_ONCE: "No Read ever showed a card with two charges.",
-    Rule.FINAL_CANCELLATION: "The server never answered Cancelled.",
-    Rule.JUSTIFIED_SUCCESS: "No passenger ever received Done.",
-    Rule.JUSTIFIED_FAILURE: "No passenger ever received Failed, although some requests were lost.",
+    RuleGroup.AT_MOST_ONCE: "No Read ever showed a card with two charges.",
+    RuleGroup.FINAL_CANCELLATION: "The server never answered Cancelled.",
+    RuleGroup.JUSTIFIED_SUCCESS: "No passenger ever received Done.",
+    RuleGroup.JUSTIFIED_FAILURE: "No passenger ever received Failed, although some requests were lost.",
 }
 
 BOUNDED_STATE = Requirement(
@@ -50,10 +50,12 @@ def _findings_of(run: Run, is_volatile: bool) -> Findings:
     return _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
 
 
-def verdict(run: Run, *rules: Rule, requires: Rule = Rule.AT_MOST_ONCE, volatile: bool = False) -> CheckResult:
+def verdict(
+    run: Run, *rules: RuleGroup, requires: RuleGroup = RuleGroup.AT_MOST_ONCE, volatile: bool = False
+) -> CheckResult:
     """Return the first violation of these rules. Without one, the run must have exercised the rule `requires`."""
     findings = run.analysis(_findings_of, volatile)
-    missing = [rule for rule in (requires, Rule.AT_MOST_ONCE) if rule not in findings.exercised]
+    missing = [rule for rule in (requires, RuleGroup.AT_MOST_ONCE) if rule not in findings.exercised]
     default = inconclusive(NOT_EXERCISED[missing[0]]) if missing else holds()
     return findings.violations.earliest(rules, default=default)
 

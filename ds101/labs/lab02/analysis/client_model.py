@@ -8,9 +8,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from ds101.checks.result import Requirement
-from ds101.event import RECONSTRUCTED
 from ds101.labs.lab02.analysis import requirements
-from ds101.labs.lab02.analysis.requirements import Findings, Rule, format_message
+from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_message
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import SERVER
 from ds101.trace import Event, base_name
@@ -64,7 +63,7 @@ class ClientModel:
     def observe(self, event: Event) -> None:
         """Apply an event to the model."""
         if event.kind == "send" and event.src == SERVER:
-            if event.detail != RECONSTRUCTED:
+            if not event.is_reconstructed:
                 self._origins[event.id] = self._server.restarts, self._server.incarnation
             if event.type == "Reply" and (call := self._readers[event.dst].call_of.get(event.body["number"])):
                 call.is_executed = True
@@ -101,7 +100,7 @@ class ClientModel:
         name, number, sent = message.body["client"], message.body["number"], f"{message.src} sent"
         if self._names.setdefault(message.src, name) != name or list(self._names.values()).count(name) > 1:
             self._report(
-                Rule.AT_MOST_ONCE,
+                RuleGroup.AT_MOST_ONCE,
                 requirements.OWN_NAME,
                 f"{sent} {format_message(message)}, but {name!r} is not its own name.",
             )
@@ -113,14 +112,14 @@ class ClientModel:
             return
         if message.body["card"] != call.charge.body["card"] and not call.answers:
             self._report(
-                Rule.AT_MOST_ONCE,
+                RuleGroup.AT_MOST_ONCE,
                 requirements.NEW_NUMBER,
                 f"{sent} {format_message(message)}, but that number belongs to {call}.",
             )
         if other := next((request for key, request in call.attempts.items() if key != attempt), None):
             both = f"{format_message(other)} and {format_message(message)}"
             self._report(
-                Rule.AT_MOST_ONCE,
+                RuleGroup.AT_MOST_ONCE,
                 requirements.ONE_ATTEMPT,
                 f"{sent} {both} for a single Charge, and both could be executed.",
             )
@@ -130,7 +129,7 @@ class ClientModel:
         reported = f"{outcome.src} reported {format_message(outcome)} for {call}"
         if call.outcome:
             self._report(
-                Rule.TIMELY_OUTCOME,
+                RuleGroup.TIMELY_OUTCOME,
                 requirements.ONE_OUTCOME,
                 f"{reported}, but it had already reported {call.outcome.type}.",
             )
@@ -140,37 +139,37 @@ class ClientModel:
         call.is_excused = self._findings.is_volatile and has_old_news and call.known_restarts < restarts
         received = {answer.type for answer in call.answers}
         if outcome.type == "Done":
-            self._findings.exercised.add(Rule.JUSTIFIED_SUCCESS)
+            self._findings.exercised.add(RuleGroup.JUSTIFIED_SUCCESS)
             replies = [(answer.body.get("card"), answer.body.get("charges")) for answer in call.answers]
             card = outcome.body["card"]
             if (card, outcome.body["charges"]) not in replies or card != call.charge.body["card"]:
                 self._report(
-                    Rule.MATCHING_REPLY,
+                    RuleGroup.MATCHING_REPLY,
                     requirements.DONE_REPEATS_REPLY,
                     f"{reported}, but it had received no such Reply for this operation.",
                 )
             if not call.is_executed:
                 self._report(
-                    Rule.JUSTIFIED_SUCCESS,
+                    RuleGroup.JUSTIFIED_SUCCESS,
                     requirements.DONE_IS_CONFIRMED,
                     f"{reported}, but the server had not confirmed this operation.",
                 )
         elif outcome.type == "Failed":
-            self._findings.exercised.add(Rule.JUSTIFIED_FAILURE)
+            self._findings.exercised.add(RuleGroup.JUSTIFIED_FAILURE)
             if "Cancelled" not in received:
                 self._report(
-                    Rule.JUSTIFIED_FAILURE,
+                    RuleGroup.JUSTIFIED_FAILURE,
                     requirements.FAILED_NEEDS_CANCELLED,
                     f"{reported}, but it had received no Cancelled for this operation.",
                 )
             elif request := next(iter(call.attempts.values()), None):
                 self._report(
-                    Rule.JUSTIFIED_FAILURE,
+                    RuleGroup.JUSTIFIED_FAILURE,
                     requirements.FAILED_HAS_NO_EFFECT,
                     f"{reported}, but {format_message(request)} could take effect.",
                 )
         elif received and not call.is_excused:
-            rule = Rule.TIMELY_OUTCOME if "Reply" in received else Rule.JUSTIFIED_FAILURE
+            rule = RuleGroup.TIMELY_OUTCOME if "Reply" in received else RuleGroup.JUSTIFIED_FAILURE
             self._report(
                 rule,
                 requirements.REPORTS_ANSWER,
@@ -186,10 +185,10 @@ class ClientModel:
                 description = f"{call.charge.dst} received {call} at {began:.2f} s and reported {result}, {problem}."
                 self._report(rule, requirement, description, Span(call.previous_began, outcome.at) if outcome else None)
 
-    def _timing_problems(self, call: _Call, deadline: float) -> Iterator[tuple[Rule, Requirement, str]]:
+    def _timing_problems(self, call: _Call, deadline: float) -> Iterator[tuple[RuleGroup, Requirement, str]]:
         outcome, half = call.outcome, (call.charge.at + deadline) / 2
         if (outcome or self._findings.trace[-1]).at > deadline + self._slack:
-            yield Rule.TIMELY_OUTCOME, requirements.BY_DEADLINE, "so it missed the deadline"
+            yield RuleGroup.TIMELY_OUTCOME, requirements.BY_DEADLINE, "so it missed the deadline"
             return
         if not outcome or outcome.type == "Done" or call.is_excused:
             return
@@ -197,28 +196,32 @@ class ClientModel:
             success = (
                 requirements.DONE_AFTER_RESTART if self._findings.is_volatile else requirements.DONE_WITHOUT_FAULTS
             )
-            yield Rule.TIMELY_OUTCOME, success, "although the second half of the time allowed had no faults"
+            yield RuleGroup.TIMELY_OUTCOME, success, "although the second half of the time allowed had no faults"
         if not self._findings.is_exact:
             return
         if not call.requests or call.requests[-1].at < half - ROUNDING:
             yield (
-                Rule.TIMELY_OUTCOME,
+                RuleGroup.TIMELY_OUTCOME,
                 requirements.RETRIES,
                 "but it did not retry in the second half of the time allowed",
             )
         elif sum(request.at <= half + ROUNDING for request in call.requests) < 2:
             yield (
-                Rule.TIMELY_OUTCOME,
+                RuleGroup.TIMELY_OUTCOME,
                 requirements.RETRIES,
                 "but it did not retry in the first half of the time allowed",
             )
         elif outcome.type == "Unknown" and not (call.cancels and call.cancels[0].at <= outcome.at - ROUND_TRIP / 2):
-            yield Rule.JUSTIFIED_FAILURE, requirements.CANCELS_IN_TIME, "without sending a Cancel in time for an answer"
+            yield (
+                RuleGroup.JUSTIFIED_FAILURE,
+                requirements.CANCELS_IN_TIME,
+                "without sending a Cancel in time for an answer",
+            )
         for cancel in call.cancels[:1]:
             same = [request for request in call.requests if request.body["incarnation"] == cancel.body["incarnation"]]
             if any(request.at > cancel.at and request.cause in self._timers for request in same):
                 yield (
-                    Rule.JUSTIFIED_FAILURE,
+                    RuleGroup.JUSTIFIED_FAILURE,
                     requirements.STOPS_REQUESTING,
                     "but it kept retrying the Request after its Cancel",
                 )

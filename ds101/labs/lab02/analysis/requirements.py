@@ -168,8 +168,8 @@ FAILED_HAS_NO_EFFECT = Requirement(
 # The rules that a run can violate, and the record in which the reference models collect their findings.
 
 
-class Rule(Enum):
-    """A group of related requirements. Each property consists of one or more of these groups."""
+class RuleGroup(Enum):
+    """The groups of rules that a reference model checks. Each property selects some of them."""
 
     AT_MOST_ONCE = auto()
     DURABILITY = auto()
@@ -197,10 +197,10 @@ class Findings:
     trace: Trace
     is_volatile: bool
     is_exact: bool
-    violations: Violations[Rule] = field(default_factory=Violations)
-    exercised: set[Rule] = field(default_factory=set)
+    violations: Violations[RuleGroup] = field(default_factory=Violations)
+    exercised: set[RuleGroup] = field(default_factory=set)
 
-    def report(self, rule: Rule, requirement: Requirement, description: str, span: Span | None = None) -> None:
+    def report(self, rule: RuleGroup, requirement: Requirement, description: str, span: Span | None = None) -> None:
         """Record a violation, unless the rule already has one. `span` limits the part of the run that is shown."""
         self.violations.setdefault(rule, broken(description, evidence=span, rule=requirement))
 

@@ -9,9 +9,8 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from ds101.event import RECONSTRUCTED
 from ds101.labs.lab02.analysis import requirements
-from ds101.labs.lab02.analysis.requirements import Findings, Rule, format_message
+from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_message
 from ds101.labs.lab02.given import SERVER
 from ds101.trace import Event
 from ds101.trials.fault_timeline import Span
@@ -64,7 +63,7 @@ class ServerModel:
                 self._forget()
         elif event.kind == "deliver" and event.dst == SERVER:
             self._receive(event)
-        elif event.kind == "send" and event.src == SERVER and event.detail != RECONSTRUCTED:
+        elif event.kind == "send" and event.src == SERVER and not event.is_reconstructed:
             self._send(event)
         elif event.kind == "send" and event.dst == SERVER and not self._findings.is_exact:
             self._accept(event)  # The server may handle it and crash before its delivery is recorded.
@@ -121,7 +120,7 @@ class ServerModel:
         findings, due = self._findings, message.at + ANSWER_TIME
         if findings.trace.timed and now > due and findings.faults.runs(SERVER, message.at, due):
             description = f"The server received {format_message(message)} at {message.at:.2f} s and did not answer it."
-            self._report(Rule.RESPONSIVENESS, requirements.ANSWERED, description, Span(0.0, due))
+            self._report(RuleGroup.RESPONSIVENESS, requirements.ANSWERED, description, Span(0.0, due))
 
     def _send(self, answer: Event) -> None:
         if answer.type == "Charges":
@@ -137,7 +136,7 @@ class ServerModel:
         cause = cause if cause and cause.src == answer.dst and cause.body["number"] <= number else None
         if cause and cause.body["number"] != number:
             self._report(
-                Rule.RESPONSIVENESS,
+                RuleGroup.RESPONSIVENESS,
                 requirements.SAME_NUMBER,
                 f"{_exchange(cause, answer)}, which has a different number.",
             )
@@ -147,7 +146,7 @@ class ServerModel:
             self._check_answer(message, answer)
         else:
             self._report(
-                Rule.RESPONSIVENESS,
+                RuleGroup.RESPONSIVENESS,
                 requirements.SAME_NUMBER,
                 f"The server sent {format_message(answer)}, which answers no message.",
             )
@@ -157,19 +156,19 @@ class ServerModel:
         if self.incarnation is None and number <= self._highest_incarnation:
             problem = f"an earlier incarnation had the number {self._highest_incarnation}"
             self._report(
-                Rule.FENCING,
+                RuleGroup.FENCING,
                 requirements.HIGHER_INCARNATION,
                 f"{sent}, but {problem if number > 0 else 'its number must be positive'}.",
             )
         elif self.incarnation not in (None, number):
             self._report(
-                Rule.FENCING,
+                RuleGroup.FENCING,
                 requirements.STABLE_INCARNATION,
                 f"{sent}, but the same incarnation had announced {self.incarnation}.",
             )
         elif message and message.body["incarnation"] == number:
             self._report(
-                Rule.FENCING,
+                RuleGroup.FENCING,
                 requirements.ACCEPTS_CURRENT,
                 f"{_exchange(message, refusal)}, although the incarnation numbers match.",
             )
@@ -179,12 +178,14 @@ class ServerModel:
         client, number, _ = operation = self._operation(message)
         if not self._is_accepted(message):
             problem = f"the running incarnation had not announced {message.body['incarnation']} in a Refused"
-            self._report(Rule.FENCING, requirements.REFUSES_OTHERS, f"{_exchange(message, answer)}, but {problem}.")
+            self._report(
+                RuleGroup.FENCING, requirements.REFUSES_OTHERS, f"{_exchange(message, answer)}, but {problem}."
+            )
         first, restarts = self._answers.setdefault(operation, (answer, self.restarts))
         if first is answer and self._is_accepted(message):
             self._check_first_answer(message, answer)
         elif first.type != answer.type or first.body != answer.body:
-            rule = Rule.AT_MOST_ONCE if first.type == answer.type else Rule.FINAL_CANCELLATION
+            rule = RuleGroup.AT_MOST_ONCE if first.type == answer.type else RuleGroup.FINAL_CANCELLATION
             requirement = requirements.SAME_REPLY if first.type == answer.type else requirements.FINAL_ANSWER
             if self._findings.is_volatile and restarts != self.restarts:
                 requirement = requirements.ONE_INCARNATION
@@ -194,7 +195,7 @@ class ServerModel:
             self._cards[self._card_of.get(operation, "")].is_wrong = True
         elif self._findings.is_volatile and restarts != self.restarts and answer.type == "Reply":
             self._report(
-                Rule.AT_MOST_ONCE,
+                RuleGroup.AT_MOST_ONCE,
                 requirements.ONE_INCARNATION,
                 f"Two incarnations of the server executed {format_message(message)}.",
             )
@@ -204,10 +205,10 @@ class ServerModel:
         client, number, _ = operation = self._operation(message)
         name = self._card_of.get(operation)
         if answer.type == "Cancelled":
-            self._findings.exercised.add(Rule.FINAL_CANCELLATION)
+            self._findings.exercised.add(RuleGroup.FINAL_CANCELLATION)
             if operation not in self._cancels and number >= self._received[client]:
                 self._report(
-                    Rule.RESPONSIVENESS,
+                    RuleGroup.RESPONSIVENESS,
                     requirements.CANCELLED_ON_REQUEST,
                     f"{_exchange(message, answer)}, but it had received no Cancel.",
                 )
@@ -217,13 +218,13 @@ class ServerModel:
                 card.cancelled.add(operation)
                 if card.reported > len(card.possible) and not card.is_wrong:
                     self._report(
-                        Rule.FINAL_CANCELLATION,
+                        RuleGroup.FINAL_CANCELLATION,
                         requirements.CANCELLED_HAS_NO_EFFECT,
                         f"{_exchange(message, answer)}, but it had charged {name!r}.",
                     )
         elif name != answer.body["card"]:
             self._report(
-                Rule.DURABILITY,
+                RuleGroup.DURABILITY,
                 requirements.SAME_CARD,
                 f"{_exchange(message, answer)}, but this operation did not request that.",
             )
@@ -237,18 +238,18 @@ class ServerModel:
         card, total = self._cards[answer.body["card"]], answer.body["charges"]
         card.reported, at_most = max(card.reported, total), len(card.possible)
         if answer.type == "Charges" and total > 1:
-            self._findings.exercised.add(Rule.AT_MOST_ONCE)
+            self._findings.exercised.add(RuleGroup.AT_MOST_ONCE)
         if card.is_wrong or at_least <= total <= at_most:
             return
         card.is_wrong, sent = True, f"The server sent {format_message(answer)}"
         if total < at_least:
-            rule = Rule.RESPONSIVENESS if total < 0 else Rule.DURABILITY
+            rule = RuleGroup.RESPONSIVENESS if total < 0 else RuleGroup.DURABILITY
             requirement = requirements.CHARGES_COUNTED if self._findings.is_volatile else requirements.CHARGES_KEPT
             self._report(rule, requirement, f"{sent}, but the card's total must be at least {at_least} by now.")
         else:
-            rule = Rule.FINAL_CANCELLATION if total <= at_most + len(card.cancelled) else Rule.AT_MOST_ONCE
+            rule = RuleGroup.FINAL_CANCELLATION if total <= at_most + len(card.cancelled) else RuleGroup.AT_MOST_ONCE
             requirement = (
-                requirements.EXECUTED_ONCE if rule is Rule.AT_MOST_ONCE else requirements.CANCELLED_HAS_NO_EFFECT
+                requirements.EXECUTED_ONCE if rule is RuleGroup.AT_MOST_ONCE else requirements.CANCELLED_HAS_NO_EFFECT
             )
             scope = " in this incarnation" if self._findings.is_volatile else ""
             note = f", not counting {len(card.cancelled)} that it canceled" if card.cancelled else ""

@@ -12,7 +12,7 @@ from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Read, Register, Write
 from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
 from ds101.labs.lab13.analysis import requirements
-from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, Rule, Sent
+from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, RuleGroup, Sent
 from ds101.labs.lab13.analysis.requirements import LINEARIZABLE
 from ds101.labs.lab13.given import Reply, Request, is_reply
 from ds101.labs.lab13.harness import NO_COMPACTION, STUDENT, FollowerModel, Timing, common_length, peers_in
@@ -80,10 +80,10 @@ def _as_register(request: Request, reply: Any) -> tuple[Any, Any]:
 def check_linearizable(run: Run) -> CheckResult:
     """Check that the replies agree with the committed log, and that the clients' history is linearizable."""
     monitor = run.analysis(Monitor)
-    result = monitor.result(Rule.REPLY)
+    result = monitor.result(RuleGroup.REPLY)
     if result.verdict is Verdict.BROKEN:
         return result
-    history, technique = check_history(run, result), monitor.result(Rule.TECHNIQUE)
+    history, technique = check_history(run, result), monitor.result(RuleGroup.TECHNIQUE)
     if technique.verdict is not Verdict.BROKEN:
         return history
     # A read that bypasses the log may be stale, which is a bug and not merely a ruled-out technique.

@@ -10,7 +10,7 @@ from math import inf
 from typing import Any, NamedTuple
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.event import NOT_KEPT, RECONSTRUCTED
+from ds101.event import NOT_KEPT
 from ds101.labs.lab12.analysis import highest_number, own_types
 from ds101.labs.lab13.analysis import requirements
 from ds101.labs.lab13.analysis.requirements import CORRECT_RESULT, READS_THROUGH_LOG, REPLIES_AFTER_COMMIT
@@ -102,7 +102,7 @@ WITH_TERM = (*FROM_LEADER, "AppendReply", "RequestVote", "Vote")
 REPLY_TYPES = {"Request": "NotLeader", **dict.fromkeys(FROM_LEADER, "AppendReply")}
 
 
-class Rule(Enum):
+class RuleGroup(Enum):
     """The groups of rules that the monitor checks."""
 
     ELECTION = auto()  # One vote and one leader per term, who has a majority and steps down for a higher term.
@@ -199,7 +199,7 @@ class Monitor:
         self.log = CommittedLog()
         self._size, self._timing = len(run.classes), Timing.of(run.settings)
         self._nodes = {name: _Node() for name in run.classes.keys() - peers_in(run.settings)}
-        self._violations = Violations[Rule]()
+        self._violations = Violations[RuleGroup]()
         self._leaders: dict[int, str] = {}
         self._votes: dict[tuple[str, int], str] = {}  # By voter and term.
         self._voters = defaultdict[tuple[str, int], set[str]](set)  # The votes that reached each candidate in a term.
@@ -209,23 +209,19 @@ class Monitor:
         # On real processes, events can be missing. Only contradictions between the leaders' messages count there.
         is_complete = not run.settings.get("real")
         for event in run.trace:
-            if (
-                event.kind not in ("send", "deliver", "crash")
-                or event.detail == RECONSTRUCTED
-                or NOT_KEPT in event.body
-            ):
+            if event.kind not in ("send", "deliver", "crash") or event.is_reconstructed or NOT_KEPT in event.body:
                 continue
             if event.kind == "send" and event.type in FROM_LEADER:
                 self._compare_with_other_leaders(event)
             if is_complete and (node := self._nodes.get(event.node)):
                 {"send": self._send, "deliver": self._deliver, "crash": self._crash}[event.kind](node, event)
 
-    def result(self, *groups: Rule) -> CheckResult:
+    def result(self, *groups: RuleGroup) -> CheckResult:
         """Return the first violation in these groups. They hold if there is none and some node was a leader."""
         default = holds() if self._leaders else inconclusive("No node became the leader.")
         return self._violations.earliest(groups, default=default)
 
-    def _report(self, group: Rule, rule: Requirement, event: Event, text: str) -> None:
+    def _report(self, group: RuleGroup, rule: Requirement, event: Event, text: str) -> None:
         evidence = Span(event.at - 2 * self._timing.max_timeout, event.at)
         rule = requirements.for_task(rule, self._settings)
         self._violations.setdefault(group, broken(f"{event.node} {text}", evidence=evidence, rule=rule))
@@ -234,7 +230,7 @@ class Monitor:
         body, positions, term = event.body, _positions(event.body), event.body["term"]
         if event.node in self._nodes and (other := self._leaders.setdefault(term, event.node)) != event.node:
             self._report(
-                Rule.ELECTION, requirements.ONE_LEADER, event, f"and {other} were both leaders in term {term}."
+                RuleGroup.ELECTION, requirements.ONE_LEADER, event, f"and {other} were both leaders in term {term}."
             )
         for previous, position, entry in zip(positions, positions[1:], body.get("entries", ()), strict=False):
             content = previous.term, entry["request"] and entry["request"].get("body", entry["request"])
@@ -244,7 +240,7 @@ class Monitor:
             elif self.log.entries[position] != content:
                 difference = "request" if self.log.entries[position][0] == previous.term else "predecessor"
                 self._report(
-                    Rule.LOG,
+                    RuleGroup.LOG,
                     requirements.LOG_MATCHING,
                     event,
                     f"sent the entry {position}, which earlier had a different {difference}.",
@@ -253,7 +249,10 @@ class Monitor:
             if entry_term != position.term and committed_in <= term:
                 text = f"has {position} as the leader of term {term}, but {Position(position.at, entry_term)}"
                 self._report(
-                    Rule.LOG, requirements.LEADER_COMPLETENESS, event, f"{text} was committed in term {committed_in}."
+                    RuleGroup.LOG,
+                    requirements.LEADER_COMPLETENESS,
+                    event,
+                    f"{text} was committed in term {committed_in}.",
                 )
         commit = min(body.get("leader_commit", inf), positions[-1].at)
         if commit >= positions[0].at:
@@ -283,7 +282,7 @@ class Monitor:
             if unanswered.event.type == "Request":
                 text = "was not the leader, but it did not answer a request with NotLeader."
                 self._report(
-                    Rule.REDIRECT,
+                    RuleGroup.REDIRECT,
                     requirements.REDIRECTS,
                     event,
                     f"{text} This lab rules out forwarding or queuing it instead.",
@@ -291,7 +290,7 @@ class Monitor:
             elif unanswered.event.type in FROM_LEADER:
                 text = f"did not send an AppendReply for an {unanswered.event.type} of the current leader."
                 self._report(
-                    Rule.ACCEPT,
+                    RuleGroup.ACCEPT,
                     requirements.ACKNOWLEDGES,
                     event,
                     f"{text} This lab rules out delayed or batched acknowledgments.",
@@ -361,7 +360,7 @@ class Monitor:
         body, delivery = event.body, node.delivery
         if event.type in (*FROM_LEADER, "RequestVote") and body["term"] < node.term:
             self._report(
-                Rule.ELECTION,
+                RuleGroup.ELECTION,
                 requirements.CURRENT_TERM,
                 event,
                 f"sent {event.type} in term {body['term']} after seeing {node.term}.",
@@ -383,7 +382,7 @@ class Monitor:
             rule, text = error
             if event.dst in self._nodes:  # That node forwards several requests, so the monitor confuses their replies.
                 rule, text = requirements.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
-            group = Rule.TECHNIQUE if isinstance(rule, RuledOut) else Rule.REPLY
+            group = RuleGroup.TECHNIQUE if isinstance(rule, RuledOut) else RuleGroup.REPLY
             self._report(group, rule, event, text)
         if event.type in WITH_TERM:
             node.sent_term = max(node.sent_term, body["term"])
@@ -395,14 +394,17 @@ class Monitor:
         term, last = event.body["term"], Position(request["last_log_index"], request["last_log_term"])
         if (earlier := self._votes.get((event.node, term))) not in (None, candidate):
             self._report(
-                Rule.ELECTION, requirements.ONE_VOTE, event, f"voted for both {earlier} and {candidate} in term {term}."
+                RuleGroup.ELECTION,
+                requirements.ONE_VOTE,
+                event,
+                f"voted for both {earlier} and {candidate} in term {term}.",
             )
         elif earlier is None and (candidate, term) not in node.eligible and node.is_ahead_of(request):
             action = (
                 "claimed as a candidate that its log ends" if candidate == event.node else "voted for a log that ends"
             )
             rule = requirements.DESCRIBES_OWN_LOG if candidate == event.node else requirements.ELECTION_RESTRICTION
-            self._report(Rule.LOG, rule, event, f"{action} at {last}, although it had stored {node.last}.")
+            self._report(RuleGroup.LOG, rule, event, f"{action} at {last}, although it had stored {node.last}.")
         self._votes[event.node, term] = candidate
 
     def _campaign(self, node: _Node, event: Event) -> None:
@@ -412,7 +414,7 @@ class Monitor:
         if (waited := event.at - node.heard_at) < 0.999 * self._timing.min_timeout:
             text = f"started an election {waited:.3f} s after an AppendEntries from the current leader"
             self._report(
-                Rule.HEARTBEAT,
+                RuleGroup.HEARTBEAT,
                 requirements.WAITS_FOR_TIMEOUT,
                 event,
                 f"{text}, but the minimum timeout is {self._timing.min_timeout} s.",
@@ -428,7 +430,7 @@ class Monitor:
             if (term := node.log.setdefault(position.at, position.term)) != position.term:
                 text = f"sent {event.type} with the entry {position}, but its log had {Position(position.at, term)}"
                 self._report(
-                    Rule.LOG, requirements.SENDS_OWN_LOG, event, f"{text}, and no leader has replaced that entry."
+                    RuleGroup.LOG, requirements.SENDS_OWN_LOG, event, f"{text}, and no leader has replaced that entry."
                 )
 
     def _lead(self, node: _Node, event: Event) -> None:
@@ -436,7 +438,7 @@ class Monitor:
         if 2 * (votes := len(self._voters.get((event.node, term), {event.node}))) <= self._size:
             text = f"acted as the leader of term {term} with {votes} of {self._size} votes, including its own."
             rule = " Only a Vote counts, not a pre-vote or another message of your own." if node.received_own else ""
-            self._report(Rule.ELECTION, requirements.LEADS_WITH_MAJORITY, event, f"{text}{rule}")
+            self._report(RuleGroup.ELECTION, requirements.LEADS_WITH_MAJORITY, event, f"{text}{rule}")
         leadership, end = self._leadership(node, event), positions[-1].at
         if term >= node.term:
             leadership.ended = inf
@@ -454,10 +456,10 @@ class Monitor:
             requirement = (
                 requirements.COMMITS_ON_MAJORITY if 2 * copies <= self._size else requirements.COMMITS_OWN_TERM
             )
-            self._report(Rule.COMMIT, requirement, event, text)
+            self._report(RuleGroup.COMMIT, requirement, event, text)
         elif commit < min(node.min_commit, end):
             self._report(
-                Rule.COMMIT,
+                RuleGroup.COMMIT,
                 requirements.COMMIT_ONLY_RISES,
                 event,
                 f"{announced}, although it had learned that {node.min_commit} is committed.",
@@ -472,40 +474,40 @@ class Monitor:
         if not reply.body["success"]:
             if delivery.is_current and delivery.has_previous and index < first.at:
                 self._report(
-                    Rule.LOG,
+                    RuleGroup.LOG,
                     requirements.KEEPS_ENTRIES,
                     reply,
                     f"had stored {first}, but now it reports that its log ends at {index}.",
                 )
             elif delivery.is_current and (delivery.has_previous or is_snapshot):
                 rule = requirements.ACCEPTS_SNAPSHOT if is_snapshot else requirements.ACCEPTS_ENTRIES
-                self._report(Rule.ACCEPT, rule, reply, f"rejected {message}, which it had no reason to reject.")
+                self._report(RuleGroup.ACCEPT, rule, reply, f"rejected {message}, which it had no reason to reject.")
             return
         safe = node.acknowledged[1] if node.acknowledged[0] == term else 0
         if delivery.is_stale or reply.body["term"] != term:
             self._report(
-                Rule.LOG,
+                RuleGroup.LOG,
                 requirements.REJECTS_STALE_LEADER,
                 reply,
                 f"accepted {message}, although it was in term {node.term}.",
             )
         elif delivery.has_previous is False and not is_snapshot:
             self._report(
-                Rule.LOG,
+                RuleGroup.LOG,
                 requirements.CHECKS_CONSISTENCY,
                 reply,
                 f"accepted {message}, although it had a different entry at that index.",
             )
         elif index > max(end, safe, node.max_commit):
             self._report(
-                Rule.LOG,
+                RuleGroup.LOG,
                 requirements.REPORTS_MATCH,
                 reply,
                 f"acknowledged index {index} in reply to {message}, which ends at {end}.",
             )
         elif is_snapshot and index < end:
             self._report(
-                Rule.ACCEPT,
+                RuleGroup.ACCEPT,
                 requirements.ACCEPTS_SNAPSHOT,
                 reply,
                 f"acknowledged only index {index} in reply to {message}.",
