@@ -1,7 +1,8 @@
 """Solutions that do almost nothing. They must earn no points.
 
-Most safety properties hold for a node that is silent, rejects every request, or always gives the same reply. Each
-property must therefore also require something that only a working node can do.
+Most safety properties hold for a node that is silent, rejects every request, or always gives the same reply. Each task
+must therefore also require evidence that only a working node can show. Every lab about replication has one solution
+called "constant reply" and one called "replicates nothing".
 """
 
 from __future__ import annotations

@@ -42,10 +42,43 @@ class AvailableStore(Node):
     @on(Put)
     def put(self, request, client): self.send(client, Stored())
 """
+UNREPLICATED = """
+class ConsistentStore(Node):
+    @on(Read)
+    def read(self, request, client): self.send(client, Value(self.storage.get(request.key)))
+    @on(Write)
+    def write(self, request, client):
+        self.storage[request.key] = request.value
+        self.send(client, Done())
+class AvailableStore(Node):
+    @on(Get)
+    def get(self, request, client): self.send(client, Siblings(self.storage.get(request.key, []), {}))
+    @on(Put)
+    def put(self, request, client):
+        self.storage[request.key] = [request.value]
+        self.send(client, Stored())
+"""
+SINGLE_NODE = """
+from ds101 import Message
+class Forwarded(Message):
+    request: Read | Write
+    client: str
+class ConsistentStore(Node):
+    @on(Read, Write)
+    def forward(self, request, client): self.send(min(self.id, *self.peers), Forwarded(request, client))
+    @on(Forwarded)
+    def serve(self, message, sender):
+        request = message.request
+        if isinstance(request, Write):
+            self.storage[request.key] = request.value
+        self.send(message.client, Done() if isinstance(request, Write) else Value(self.storage.get(request.key)))
+"""
 
 TRIVIAL = {
     "never replies": SILENT,
     "refuses every request": REFUSES,
     "always empty": EMPTY,
-    "constant replies": CONSTANT,
+    "forwards to a single node": SILENT + SINGLE_NODE,
+    "constant reply": CONSTANT,
+    "replicates nothing": UNREPLICATED,
 }

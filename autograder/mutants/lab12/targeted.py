@@ -66,5 +66,3 @@ TARGETED = [
     mutant("double replies: each heartbeat is answered twice", {REPLY: f"{REPLY}\n        {REPLY}"}, COMPLEXITY),
     again("uses a fixed timeout", TIMEOUT),
 ]
-
-UNREACHABLE = {"one leader a term > _unless_among_peers": "The check passes it only a result that holds."}

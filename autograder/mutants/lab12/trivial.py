@@ -22,8 +22,19 @@ class Voter(Member):
 class Candidate(Voter): pass
 class Raft(Voter): pass
 """
+LEADS_ALONE = """
+class Raft(Voter):
+    def start(self): self.set_timer(HeartbeatDue(), after=self.HEARTBEAT_INTERVAL)
+    @on(ElectionTimeout, HeartbeatDue)
+    def wait(self, timer):
+        for peer in self.peers:
+            self.send(peer, Heartbeat(self.FIRST_TERM))
+        self.set_timer(HeartbeatDue(), after=self.HEARTBEAT_INTERVAL)
+"""
 
 TRIVIAL = {
     "sends nothing": SILENT,
     "refuses every request": REFUSES,
+    "constant reply": REFUSES.replace("Vote(request.term, False)", "Vote(self.FIRST_TERM, True)"),
+    "replicates nothing": SILENT + LEADS_ALONE,
 }

@@ -40,5 +40,20 @@ class Leader(Follower): pass
 class Store(Follower): pass
 class CompactStore(Follower): pass
 """
+OWN_MEMORY = """
+class Store(Follower):
+    @on(Request)
+    def echo(self, request, client):
+        if request.value is not None:
+            self.storage[request.key] = request.value
+        self.send(client, Reply(self.storage.get(request.key)))
+class CompactStore(Store): pass
+"""
 
-TRIVIAL = {"never replies": SILENT, "rejects everything": REFUSES, "replies without a log": ECHO}
+TRIVIAL = {
+    "never replies": SILENT,
+    "rejects everything": REFUSES,
+    "replies without a log": ECHO,
+    "replicates nothing": ECHO + OWN_MEMORY,
+    "constant reply": ECHO.replace("Reply(request.value)", "Reply('x')"),
+}

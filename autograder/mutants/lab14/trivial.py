@@ -57,6 +57,7 @@ TRIVIAL = {
     "never replies": SILENT + OTHER_PARTS,
     "redirects everything": REDIRECTS + OTHER_PARTS,
     "always replies None": REPLIES_NONE + OTHER_PARTS,
+    "constant reply": REPLIES_NONE.replace("Reply(None)", "Reply('x')") + OTHER_PARTS,
     "forwards to a single node": SINGLE_NODE + OTHER_PARTS,
-    "answers from its own memory": OWN_MEMORY + OTHER_PARTS,
+    "replicates nothing": OWN_MEMORY + OTHER_PARTS,
 }

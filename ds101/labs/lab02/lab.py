@@ -1,6 +1,7 @@
-"""The lab's parts and properties."""
+"""The lab's parts, its properties, and the evidence that each task requires."""
 
 from ds101.labs.lab02 import properties
+from ds101.labs.lab02.analysis.checks import COMPLETES_CALLS, COUNTS_CHARGES
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -28,4 +29,9 @@ LAB = Lab(
         properties.volatile_failure_implies_no_effect,
         properties.volatile_bounded_state,
     ),
+    evidence={
+        "Server": (COUNTS_CHARGES,),
+        "Client": (COMPLETES_CALLS, COUNTS_CHARGES),
+        "VolatileServer": (COMPLETES_CALLS, COUNTS_CHARGES),
+    },
 )

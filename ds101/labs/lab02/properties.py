@@ -126,7 +126,7 @@ def timely_completion(run: Run) -> CheckResult:
     """Every call has exactly one outcome by its deadline, and the client retries in both halves of the time allowed.
     The outcome is Done if the Reply has arrived, or if there were no faults during the second half.
     """
-    return verdict(run, RuleGroup.TIMELY_OUTCOME, requires=RuleGroup.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.TIMELY_OUTCOME)
 
 
 @client_property(
@@ -139,7 +139,7 @@ def timely_completion(run: Run) -> CheckResult:
 )
 def at_most_once(run: Run) -> CheckResult:
     """Each call takes effect at most once. The client never sends two requests that could both be executed for it."""
-    return verdict(run, RuleGroup.AT_MOST_ONCE, requires=RuleGroup.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.AT_MOST_ONCE)
 
 
 @client_property(
@@ -152,7 +152,7 @@ def at_most_once(run: Run) -> CheckResult:
 )
 def reply_matching(run: Run) -> CheckResult:
     """The result that a client reports for a call comes from the server's reply to that call, not to another one."""
-    return verdict(run, RuleGroup.MATCHING_REPLY, requires=RuleGroup.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.MATCHING_REPLY)
 
 
 @client_property(
@@ -180,7 +180,7 @@ def failure_implies_no_effect(run: Run) -> CheckResult:
 )
 def success_implies_effect(run: Run) -> CheckResult:
     """An operation that the client reports as done has taken effect."""
-    return verdict(run, RuleGroup.JUSTIFIED_SUCCESS, RuleGroup.DURABILITY, requires=RuleGroup.JUSTIFIED_SUCCESS)
+    return verdict(run, RuleGroup.JUSTIFIED_SUCCESS, RuleGroup.DURABILITY)
 
 
 # Task 3: a server that loses its table in a crash stays safe by refusing the messages for other incarnations.
@@ -212,9 +212,7 @@ def volatile_timely_completion(run: Run) -> CheckResult:
     Unknown if the client knew only an earlier incarnation of the server when the call began, or if the server restarts
     during the call.
     """
-    return verdict(
-        run, RuleGroup.TIMELY_OUTCOME, RuleGroup.RESPONSIVENESS, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True
-    )
+    return verdict(run, RuleGroup.TIMELY_OUTCOME, RuleGroup.RESPONSIVENESS, volatile=True)
 
 
 @volatile_property(
@@ -230,7 +228,7 @@ def volatile_at_most_once(run: Run) -> CheckResult:
     """Each call takes effect at most once, counting all incarnations of the volatile server. The client never addresses
     one operation to two incarnations.
     """
-    return verdict(run, RuleGroup.AT_MOST_ONCE, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True)
+    return verdict(run, RuleGroup.AT_MOST_ONCE, volatile=True)
 
 
 @volatile_property(
@@ -259,9 +257,7 @@ def volatile_reply_matching(run: Run) -> CheckResult:
     """The result that a client reports for a call comes from the volatile server's reply to that call. Each total
     includes all earlier charges of the same incarnation.
     """
-    return verdict(
-        run, RuleGroup.MATCHING_REPLY, RuleGroup.DURABILITY, requires=RuleGroup.JUSTIFIED_SUCCESS, volatile=True
-    )
+    return verdict(run, RuleGroup.MATCHING_REPLY, RuleGroup.DURABILITY, volatile=True)
 
 
 @volatile_property(

@@ -14,13 +14,13 @@ from typing import NamedTuple
 from ds101.checks.budget import Budget
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.model import REFUSED, Model
-from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.event import NOT_KEPT
 from ds101.history import Operation
 from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
 from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Suspect
 from ds101.labs.lab09.scenarios import DEADLINE, PERIOD
-from ds101.labs.stages import Aim
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.trace import Trace
 from ds101.trials import Run
 from ds101.verdict import Verdict
@@ -199,10 +199,7 @@ Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, Requiremen
 
 
 def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> CheckResult:
-    """Check some conditions, and report their earliest violation.
-
-    They hold only in a run that shows a working store, so doing nothing earns nothing.
-    """
+    """Check some conditions, and report their earliest violation."""
     found, backups = exchanges(run), run.settings["BACKUPS"]
     if violations := [violation for condition in conditions for violation in condition(run, found)]:
         _, rule, headline = min(violations, key=itemgetter(0))
@@ -212,15 +209,7 @@ def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> 
         result: CheckResult = linearizable(_operations(found), Strings(), SEARCH_BUDGET)
         if result.verdict is not Verdict.HOLDS:
             return LINEARIZABLE.requirement(backups).applied_to(result)
-    answered = [(exchange.request, exchange.answers[0]) for exchange in found if exchange.answers]
-    for write, written in answered:
-        for read, answer in answered if UNIQUE_VALUE.fullmatch(write.value) else ():
-            if read.op == "get" and read.key == write.key and write.value in answer.value:
-                newcomer = answer.server != written.server and answer.server != "n4"  # n4 is the first backup.
-                if {"never": True, "first": answer.server != written.server, "always": newcomer}[backups]:
-                    return holds()
-    where = {"never": "", "first": " after a failover", "always": " from a backup that joined later"}[backups]
-    return inconclusive(f"No acknowledged write was ever read back{where}.")
+    return holds()
 
 
 def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
@@ -368,3 +357,39 @@ def _has_overtaken_write(run: Run) -> bool:
 
 
 OVERTAKEN_WRITE = Aim("a write first reached a server after a later request from the same client", _has_overtaken_write)
+
+
+# The evidence that a store works: a get returns an acknowledged write.
+
+FIRST_BACKUP = "n4"
+
+
+def _readers(run: Run, *, after_failover: bool) -> set[str]:
+    """Return the servers that returned an acknowledged write, optionally only one that they had not acknowledged."""
+    answered = [exchange for exchange in exchanges(run) if exchange.answers]
+    writes = [exchange for exchange in answered if UNIQUE_VALUE.fullmatch(exchange.request.value)]
+    reads = [exchange for exchange in answered if exchange.request.op == "get"]
+    readers = set()
+    for write in writes:
+        # A server that answered a retry may have executed the write itself, without any replication.
+        writers = {answer.server for answer in (*write.answers, *write.late_answers)}
+        for read in reads:
+            answer = read.answers[0]
+            has_write = read.request.key == write.request.key and write.request.value in answer.value
+            if has_write and not (after_failover and answer.server in writers):
+                readers.add(answer.server)
+    return readers
+
+
+READS_BACK = RequiredEvidence(
+    "No acknowledged write was ever read back.",
+    lambda run: bool(_readers(run, after_failover=False)),
+)
+READS_BACK_AFTER_FAILOVER = RequiredEvidence(
+    "No acknowledged write was ever read back after a failover.",
+    lambda run: bool(_readers(run, after_failover=True)),
+)
+READS_BACK_FROM_NEW_BACKUP = RequiredEvidence(
+    "No acknowledged write was ever read back from a backup that joined later.",
+    lambda run: bool(_readers(run, after_failover=True) - {FIRST_BACKUP}),
+)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import combinations
 from math import inf
@@ -11,7 +11,8 @@ from math import inf
 from ds101.history import History, Operation
 from ds101.labs.lab10.given import DEADLINE, Done, Get, Put, Siblings, Value, Write
 from ds101.labs.lab10.scenarios import AUDITOR, CONVERGENCE_TIME, MAX_DELAY
-from ds101.labs.stages import Aim
+from ds101.labs.required_evidence import nodes_that_stored, values_read_back
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.trace import Event, base_name
 from ds101.trials import FaultTimeline, Run
 from ds101.trials.fault_timeline import Span
@@ -190,3 +191,39 @@ LATE_REPLY = Aim("a reply reached a node that had since restarted and received a
 DIFFERENT_MAJORITIES = Aim("two different bare majorities served requests", _has_different_majorities)
 RESTORED_VALUE = Aim("a partition interrupted a write that restored an earlier value", _has_restored_value)
 OVERLAPPING_WRITES = Aim("two concurrent writes were both acknowledged", _has_overlapping_writes)
+
+
+# The evidence that a store replicates its data.
+
+
+def returned_values(operation: Operation) -> Sequence[str]:
+    """Return the values in an operation's reply."""
+    match operation.reply:
+        case Siblings(values=values):
+            return values
+        case Value(value=str(value)):
+            return [value]
+    return ()
+
+
+def _written_values(operation: Operation) -> Sequence[str]:
+    return [operation.request.value] if isinstance(operation.request, Put | Write) else ()
+
+
+def _has_remote_read(run: Run) -> bool:
+    return any(read.is_remote for read in values_read_back(run.history, _written_values, returned_values))
+
+
+def _has_remote_read_without_central_node(run: Run) -> bool:
+    # An unfinished store that keeps its replicas only in memory does replicate, so zero nodes are acceptable.
+    return len(nodes_that_stored(run)) != 1 and _has_remote_read(run)
+
+
+REPLICATION = (
+    RequiredEvidence("No node ever returned a value that had been written through another node.", _has_remote_read),
+    RequiredEvidence(
+        "Only one node ever stored the data, so the store is not replicated.",
+        _has_remote_read_without_central_node,
+        applies_to=lambda run: run.is_simulated,
+    ),
+)

@@ -1,6 +1,7 @@
-"""The lab's parts and properties."""
+"""The lab's parts, its properties, and the evidence that each task requires."""
 
 from ds101.labs.lab10 import properties
+from ds101.labs.lab10.analysis import REPLICATION
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
 
@@ -18,4 +19,5 @@ LAB = Lab(
         properties.no_lost_writes,
         properties.no_obsolete_siblings,
     ),
+    evidence={"ConsistentStore": REPLICATION, "AvailableStore": REPLICATION},
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
@@ -12,8 +12,8 @@ from ds101.checks.registers import Register
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.explorer import View
 from ds101.history import History, Operation
-from ds101.labs.lab10.analysis import Connectivity, final_reads, replacements, requests
-from ds101.labs.lab10.given import Done, Put, Read, Refused, Siblings, Stored, Value, Write
+from ds101.labs.lab10.analysis import Connectivity, final_reads, replacements, requests, returned_values
+from ds101.labs.lab10.given import Done, Put, Read, Refused, Stored, Value, Write
 from ds101.labs.lab10.scenarios import MAX_DELAY
 from ds101.labs.lab10.stages import (
     AVAILABLE,
@@ -28,13 +28,8 @@ from ds101.labs.stages.trace_filters import requests_and_faults
 from ds101.trace import Trace
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
-from ds101.verdict import Verdict
 
-# The condition that a store returns written values, and no others.
-#
-# Without it, a store that refuses every request or always gives the same reply would satisfy several properties.
-
-NO_VALUE_READ = "No read returned a value that had been written."
+# Both tasks: a store returns written values, and no others.
 
 ONLY_WRITTEN_VALUES = Requirement(
     "A read returns only values that a client has written to that key.",
@@ -43,18 +38,8 @@ ONLY_WRITTEN_VALUES = Requirement(
 )
 
 
-def returned_values(operation: Operation) -> Sequence[str]:
-    """Return the values in an operation's reply."""
-    match operation.reply:
-        case Siblings(values=values):
-            return values
-        case Value(value=str(value)):
-            return [value]
-    return ()
-
-
-def holds_if_nontrivial(history: History, is_exercised: bool, reason: str) -> CheckResult:
-    """Return the result for a run without a violation. `reason` explains why it may not exercise the property."""
+def check_returned_values(history: History, is_exercised: bool, reason: str) -> CheckResult:
+    """Finish a check that found no violation of its own. `reason` explains why the run may not exercise it."""
     writes = [operation for operation in history if isinstance(operation.request, Put | Write)]
     first_written = {(write.request.key, write.request.value): write.began for write in reversed(writes)}
     for read in history:
@@ -65,8 +50,6 @@ def holds_if_nontrivial(history: History, is_exercised: bool, reason: str) -> Ch
                     "but no client had written that value to that key.",
                     rule=ONLY_WRITTEN_VALUES,
                 )
-    if not any(map(returned_values, history)):
-        return inconclusive(NO_VALUE_READ)
     return holds() if is_exercised else inconclusive(reason)
 
 
@@ -127,8 +110,7 @@ def linearizability(run: Run | View) -> CheckResult:
     if not any(isinstance(operation.reply, Value) for operation in operations):
         return inconclusive("No Read was served.")
     result: CheckResult = linearizable(operations, Register(read=Read, write=Write), SEARCH_BUDGET)
-    is_trivial = result.verdict is Verdict.HOLDS and not any(map(returned_values, operations))
-    return inconclusive(NO_VALUE_READ) if is_trivial else result
+    return result
 
 
 @property_of(
@@ -159,7 +141,7 @@ def bounded_response_time(run: Run) -> CheckResult:
                 evidence=evidence,
                 rule=NO_LATE_REFUSAL,
             )
-    return holds_if_nontrivial(run.history, bool(received), "No request reached a node that kept running.")
+    return check_returned_values(run.history, bool(received), "No request reached a node that kept running.")
 
 
 @property_of(
@@ -187,7 +169,7 @@ def majority_availability(run: Run) -> CheckResult:
                     evidence=request.span,
                     rule=MAJORITY_SUFFICES,
                 )
-    return holds_if_nontrivial(run.history, len(unserved) < len(received), "No request was served.")
+    return check_returned_values(run.history, len(unserved) < len(received), "No request was served.")
 
 
 # Task 2: the store always replies, and converges to exactly the values that no client has replaced.
@@ -247,7 +229,7 @@ def availability(run: Run) -> CheckResult:
         if request.timely_reply != request.result:
             expected = f"It must reply {request.result} by the deadline."
             return broken(f"{request.describe()}. {expected}", evidence=Span(0.0, request.limit), rule=ALWAYS_SERVES)
-    return holds_if_nontrivial(run.history, bool(received), "No request reached a node that kept running.")
+    return check_returned_values(run.history, bool(received), "No request reached a node that kept running.")
 
 
 @property_of(
@@ -275,7 +257,7 @@ def convergence(run: Run) -> CheckResult:
                 return _broken_at(
                     read, SAME_SIBLINGS, f"{_describe(reads[0])}, but {read.node} returned {sorted(read.reply.values)}."
                 )
-    return holds_if_nontrivial(run.history, any(len(reads) > 1 for reads in reads_by_key.values()), NO_FINAL_READ)
+    return check_returned_values(run.history, any(len(reads) > 1 for reads in reads_by_key.values()), NO_FINAL_READ)
 
 
 @property_of(
@@ -303,7 +285,7 @@ def no_lost_writes(run: Run) -> CheckResult:
                 if put.value not in read.reply.values:
                     stored = f"{write.node} acknowledged {put.value!r}, and no client replaced that value"
                     return _broken_at(read, KEEPS_WRITES, f"{stored}, but {_describe(read)}.")
-    return holds_if_nontrivial(run.history, is_exercised, NO_FINAL_READ)
+    return check_returned_values(run.history, is_exercised, NO_FINAL_READ)
 
 
 @property_of(
@@ -330,4 +312,4 @@ def no_obsolete_siblings(run: Run) -> CheckResult:
             if write is not None and value in read.reply.values:
                 replaced = f"{write.client} read {value!r} and replaced it with {write.request.value!r}"
                 return _broken_at(read, DROPS_REPLACED, f"{replaced}, but {_describe(read)}.")
-    return holds_if_nontrivial(run.history, is_exercised, "No write replaced a value that had been read.")
+    return check_returned_values(run.history, is_exercised, "No write replaced a value that had been read.")

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ds101.history import Operation
-from ds101.labs.lab11.given import Add, Done, Remove, Seen
+from ds101.labs.lab11.given import Add, Done, Remove, Seen, Tell
 from ds101.labs.lab11.scenarios import AUDITOR, CONVERGENCE_ROUNDS
-from ds101.labs.stages import Aim
+from ds101.labs.required_evidence import values_read_back
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.model.messages import Message
 from ds101.trials import Run
 
@@ -170,3 +171,23 @@ LONG_PARTITION = Aim(
 )
 BACKLOG = Aim("a partition held hundreds of updates back", lambda run: len(_rounds_held_back(run)) >= HUNDREDS)
 LONG_HISTORY = Aim("a node crashed after hundreds of updates", _has_long_history)
+
+
+# The evidence that gossip carries information. A counter needs none, because its one property compares all nodes.
+
+
+def _given_items(operation: Operation) -> Sequence[str]:
+    match operation.request:
+        case Tell(news=item) | Add(item=item):
+            return [item]
+    return ()
+
+
+def _listed_items(operation: Operation) -> Sequence[str]:
+    return operation.reply.items if isinstance(operation.reply, Seen) else ()
+
+
+SPREADS_ITEMS = RequiredEvidence(
+    "No node ever listed an item that a client had given to another node.",
+    lambda run: any(read.is_remote for read in values_read_back(run.history, _given_items, _listed_items)),
+)

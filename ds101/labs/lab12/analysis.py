@@ -23,7 +23,7 @@ from ds101.labs.lab12.given import LOGS, Entry, Heartbeat, Member, RequestVote, 
 from ds101.labs.lab12.harness import HarnessPeer
 from ds101.labs.lab12.scenarios import OBSERVED_TIMEOUTS, RECOVERY_TIMEOUTS
 from ds101.labs.ruled_out import RuledOut, Sighting
-from ds101.labs.stages import Aim
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.handler_runs import handler_runs
 from ds101.labs.stages.violations import Violations
 from ds101.text import counted
@@ -543,17 +543,15 @@ NODE_KINDS = ("start", "restart", "crash", "pause", "resume", "fire")
 MIN_NODES = 3  # Shrinking tries smaller clusters, which are outside the system model.
 
 
-def check_rules(run: Run, *rules: RuleGroup, needs: tuple[str, ...] = ()) -> CheckResult:
-    """Return the earliest violation of the rules. Otherwise, they hold if the student's code sent a type in `needs`."""
-    violations, sent_types = run.analysis(_run_models)
-    if needs and sent_types.isdisjoint(needs):
-        return violations.earliest(rules, default=inconclusive(f"No node sent a {' or '.join(needs)}."))
-    return violations.earliest(rules, default=holds())
+def check_rules(run: Run, *rules: RuleGroup) -> CheckResult:
+    """Return the earliest violation of the rules, if there is one."""
+    return run.analysis(_run_models).earliest(rules, default=holds())
 
 
-def _run_models(run: Run) -> tuple[Violations[RuleGroup], set[str]]:
+def _run_models(run: Run) -> Violations[RuleGroup]:
     violations = Violations[RuleGroup]()
-    nodes, sent_types, highest_term = tuple(run.classes), set(), 0
+    nodes = tuple(run.classes)
+    highest_term = 0
     own = own_types(run)
     models = {
         name: NodeModel(name, nodes, node, violations, simulated=run.is_simulated)
@@ -568,8 +566,6 @@ def _run_models(run: Run) -> tuple[Violations[RuleGroup], set[str]]:
             if event.is_reconstructed:  # The time of such a send is unknown.
                 model.max_term = max(model.max_term, event.body["term"])
                 continue
-            if event.kind == "send":
-                sent_types.add(event.type)
             model.advance(event, highest_term)
         elif event.kind in NODE_KINDS:
             model.advance(event, highest_term)
@@ -579,7 +575,7 @@ def _run_models(run: Run) -> tuple[Violations[RuleGroup], set[str]]:
             model.send_own(message_type)
     for model in models.values():
         model.check_election_deadline(run.ended_at)
-    return violations, sent_types
+    return violations
 
 
 def _attempted_type(event: Event) -> str:
@@ -662,3 +658,21 @@ RESTART_IN_NEW_TERM = Aim(
     "the node received a higher term, restarted, and then started an election", _has_campaigned_after_restart
 )
 RIVAL_CANDIDATES = Aim("two nodes were candidates in the same term", _has_rival_candidates)
+
+
+# The evidence that the student's nodes, and not only the test peers, take part in elections.
+
+
+def _student_senders(run: Run, kind: str, **fields: object) -> set[str]:
+    """Return the nodes with the student's code that sent such a message to another node."""
+    senders = {sent.src for sent in run.sent(kind, **fields) if sent.src != sent.dst}
+    return {name for name, node in run.classes.items() if name in senders and not issubclass(node, HarnessPeer)}
+
+
+GRANTS_VOTES = RequiredEvidence(
+    "No node of yours ever granted a vote.", lambda run: bool(_student_senders(run, "Vote", granted=True))
+)
+WINS_ELECTIONS = RequiredEvidence(
+    "No node of yours ever won an election, in which it sends a RequestVote and later a Heartbeat.",
+    lambda run: bool(_student_senders(run, "RequestVote") & _student_senders(run, "Heartbeat")),
+)

@@ -40,14 +40,12 @@ from ds101.labs.lab12.stages import (
     SLACK,
     TIMED_STAGES,
     VOTER_STAGES,
-    student_campaigned,
 )
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
 from ds101.labs.stages.handler_runs import handler_runs
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
-from ds101.verdict import Verdict
 
 # Task 1: a voter grants one vote per term, to the first candidate whose log is sufficiently up to date.
 
@@ -119,7 +117,7 @@ def vote_counting(run: Run) -> CheckResult:
         RuleGroup.LEADS_PROMPTLY,
         RuleGroup.TIMES_OUT,
     )
-    return first_broken(check_claimed_logs(run), check_rules(run, *rules, needs=("Heartbeat",)))
+    return first_broken(check_claimed_logs(run), check_rules(run, *rules))
 
 
 # Task 3: the properties that concern timing and cost.
@@ -175,7 +173,7 @@ def election_timeout(run: Run) -> CheckResult:
     timer, but it does not have to.
     """
     rules = (RuleGroup.TIMES_OUT, RuleGroup.TIMES_OUT_AFTER_LEADING, RuleGroup.RANDOMIZES_TIMEOUT)
-    return check_rules(run, *rules, needs=("RequestVote",))
+    return check_rules(run, *rules)
 
 
 @property_of(
@@ -284,14 +282,6 @@ def message_complexity(run: Run) -> CheckResult:
 
 # Task 3: the safety properties of the whole protocol.
 
-NO_ELECTION = "Your nodes held no election."
-
-
-def _unless_among_peers(run: Run | View, result: CheckResult) -> CheckResult:
-    """Discard a result that holds in a run with test peers, because the votes and heartbeats may all be theirs."""
-    has_peers = isinstance(run, Run) and any(issubclass(node, HarnessPeer) for node in run.classes.values())
-    return inconclusive(NO_ELECTION) if has_peers and result.verdict is Verdict.HOLDS else result
-
 
 @property_of(
     "lab12",
@@ -307,10 +297,7 @@ def one_vote_per_term(run: Run | View) -> CheckResult:
     """A node votes for at most one candidate per term, counting a vote for itself, even across crashes. It may repeat
     that vote.
     """
-    result = analysis.check_single_votes(run)
-    if not isinstance(run, Run) and result.verdict is Verdict.HOLDS and not student_campaigned(run):
-        return inconclusive(NO_ELECTION)  # The votes may all be those of rivals.
-    return _unless_among_peers(run, result)
+    return check_single_votes(run)
 
 
 @property_of(
@@ -344,7 +331,7 @@ def term_monotonicity(run: Run) -> CheckResult:
     """A node that receives a message with a higher term moves to that term, and then sends no message with a lower
     term, except to repeat a vote. A term that the node has sent survives a crash. An election moves to the next term.
     """
-    return check_rules(run, RuleGroup.SENDS_CURRENT_TERM, RuleGroup.INCREMENTS_TERM, needs=MESSAGES)
+    return check_rules(run, RuleGroup.SENDS_CURRENT_TERM, RuleGroup.INCREMENTS_TERM)
 
 
 @property_of(
@@ -362,7 +349,7 @@ def leader_quorum(run: Run) -> CheckResult:
     """A node sends heartbeats in a term only after it has received votes in that term from a majority of all nodes.
     Each vote counts once, including its own. A leader that crashes restarts as a follower.
     """
-    return check_rules(run, RuleGroup.LEADS_WITH_MAJORITY, needs=("Heartbeat",))
+    return check_rules(run, RuleGroup.LEADS_WITH_MAJORITY)
 
 
 @property_of(
@@ -384,7 +371,7 @@ def election_safety(run: Run | View) -> CheckResult:
     for (term, leader), (next_term, next_leader) in pairwise(leaders):
         if term == next_term:
             return broken(f"{leader} and {next_leader} both sent heartbeats in term {term}.")
-    return _unless_among_peers(run, holds()) if leaders else inconclusive(analysis.NO_LEADER)
+    return holds() if leaders else inconclusive(analysis.NO_LEADER)
 
 
 # The extensions of Raft that this lab rules out, and how to recognize each one in a run.

@@ -45,7 +45,7 @@ def _heartbeat_answered(view: View) -> bool:
     return bool(view.sent(HeartbeatReply))
 
 
-def student_campaigned(view: View) -> bool:
+def _student_campaigned(view: View) -> bool:
     """Return whether n2, which runs the student's code in every search of `Raft`, has started an election."""
     return any(request.src == "n2" for request in view.sent(RequestVote))
 
@@ -74,7 +74,7 @@ ONE_NODE = _alone("Raft", 120)
 RAFT_AS_VOTER = ModelCheckStage(
     "Raft among rivals",
     partial(among_peers, settings={"cast": "Raft and rivals"}),
-    options={"timers": 3, "crashes": 1, "prunes": student_campaigned},
+    options={"timers": 3, "crashes": 1, "prunes": _student_campaigned},
     display_name="model checking, one node with competing candidates",
 )
 NEW_TERMS = SimulationStage(

@@ -1,5 +1,6 @@
-"""The lab's parts and properties."""
+"""The lab's parts, its properties, and the evidence that each task requires."""
 
+from ds101.labs.lab13.analysis.checks import WORKING_STORE
 from ds101.labs.lab13.properties import (
     RULED_OUT,
     availability,
@@ -37,4 +38,5 @@ LAB = Lab(
         "Leader": ("RequestVote", "AppendEntries", "ElectionTimeout", "Vote", "HeartbeatDue", "AppendReply", "Request"),
     },
     ruled_out=RULED_OUT,
+    evidence={"Store": WORKING_STORE, "CompactStore": WORKING_STORE},
 )

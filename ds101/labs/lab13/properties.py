@@ -343,8 +343,6 @@ def bounded_state(run: Run) -> CheckResult:
                 f"The state of {node} peaked at {early:,} bytes after about {FEW_REQUESTS} requests, "
                 f"and at {late:,} bytes after about {round(total, -2):,}."
             )
-    if not any(operation.request.value is None and operation.reply.value for operation in answered):
-        return inconclusive("No read returned a value.")
     return holds() if total > MANY_REQUESTS else inconclusive(f"The run did not reach {MANY_REQUESTS:,} requests.")
 
 

@@ -25,7 +25,8 @@ from ds101.labs.lab14.scenarios.systems import (
     MoveStatus,
     responsible_groups,
 )
-from ds101.labs.stages import Aim
+from ds101.labs.required_evidence import nodes_that_stored, values_read_back
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.student_nodes import Measured
 from ds101.text import join_names
 from ds101.trials import Run, available
@@ -59,31 +60,41 @@ REPLIES_AFTER_FAULTS = Requirement(
 )
 
 
-# Whether a run shows a replicated store at work.
+# The evidence that a run shows a replicated store at work.
 #
 # Each property alone is easy to satisfy without replication. A store on a single node is linearizable, and nodes that
-# each answer from their own memory are available. Such runs must not earn points.
-
-NOT_REPLICATED = "No simulated run showed replication, in which nodes exchange messages and two of a group store data."
+# each answer from their own memory are available.
 
 
-def if_replicated(run: Run, result: CheckResult) -> CheckResult:
-    """Return a result unchanged, unless it is a pass in a run that shows no replication."""
-    if result.verdict is Verdict.HOLDS and not run.analysis(_shows_replication):
-        return inconclusive(NOT_REPLICATED)
-    return result
+def _written_values(operation: Operation) -> list[str]:
+    return [operation.request.value] if isinstance(operation.request, Put | CompareAndSet) else []
+
+
+def _returned_values(operation: Operation) -> list[str | None]:
+    return [operation.reply.value] if is_reply(operation.reply) else []
+
+
+def _has_read_two_values(run: Run) -> bool:
+    # A constant reply can match one written value by chance.
+    return len({read.value for read in values_read_back(run.history, _written_values, _returned_values)}) >= 2
 
 
 def _shows_replication(run: Run) -> bool:
-    """Return whether the nodes did what every correct design must do before it acknowledges a write.
-
-    Real processes do not record their storage writes, so their runs can only break a property.
-    """
-    writers = {node for node, site in run.crash_sites if site.follows_write}
-    if not any(len(members) >= 2 for members in groups_among(writers).values()):
+    """Return whether the nodes did what every correct design must do before it acknowledges a write."""
+    if not any(len(members) >= 2 for members in groups_among(nodes_that_stored(run)).values()):
         return False
     sends = (event for event in run.trace if event.kind == "send" and event.src != event.dst)
     return any(event.src in run.classes and event.dst in run.classes for event in sends)
+
+
+WORKING_STORE = (
+    RequiredEvidence("No run had replies that contained two different written values.", _has_read_two_values),
+    RequiredEvidence(
+        "No simulated run showed replication, in which nodes exchange messages and two of a group store data.",
+        _shows_replication,
+        applies_to=lambda run: run.is_simulated,
+    ),
+)
 
 
 # The safety of a store, as its clients see it. All attempts at one request count as a single operation.
@@ -135,11 +146,7 @@ def check_safety(run: Run) -> CheckResult:
         return inconclusive("No client made a request.")
     order = ONE_ORDER.applied_to(linearizable(operations, KeyValueStore()))
     result = first_broken(order, _check_repeated_replies(run.history))
-    # A store that only ever replies None is linearizable in a run whose keys were each used once.
-    has_evidence = any(operation.outcome == "ok" and operation.reply.value is not None for operation in operations)
-    if result.verdict is Verdict.BROKEN:
-        return result
-    return if_replicated(run, order) if has_evidence else inconclusive("No Reply contained a value that was written.")
+    return result if result.verdict is Verdict.BROKEN else order
 
 
 def _check_repeated_replies(history: History) -> CheckResult:
@@ -298,13 +305,13 @@ def _describe_messages(messages: Counter[str], divisor: float, per: str) -> str:
 def check_availability(run: Run) -> CheckResult:
     """Check the adversary's audits, or else the requests that the auditor made after the last fault."""
     if run.audits:
-        return if_replicated(run, _check_audit(run, run.audits[-1]))
+        return _check_audit(run, run.audits[-1])
     requests = [request for request in requests_in(run.history, Request, is_reply) if request.client == AUDITOR]
     if not requests or run.down:
         return inconclusive("The run ended before its final requests.")
     last = requests[-1]  # The auditor stops at the first request that has no reply.
     if last.outcome == "ok":
-        return if_replicated(run, holds())
+        return holds()
     return broken(
         f"From {last.began:.3f} s on, there were no faults. A client sent {last.request!r} to each node in turn, and "
         f"was still waiting {DEADLINE:.0f} s later.",

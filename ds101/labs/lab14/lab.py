@@ -1,5 +1,6 @@
-"""The lab's parts and properties."""
+"""The lab's parts, its properties, and the evidence that each task requires."""
 
+from ds101.labs.lab14.analysis import WORKING_STORE
 from ds101.labs.lab14.properties import (
     availability,
     bounded_state,
@@ -28,4 +29,5 @@ LAB = Lab(
         *(fast_linearizability, fast_availability, fast_bounded_state, cheap_reads, few_messages, quick_recovery),
         *(sharded_linearizability, independent_groups, deletion),
     ),
+    evidence=dict.fromkeys(("Store", "FastStore", "ShardedStore"), WORKING_STORE),
 )

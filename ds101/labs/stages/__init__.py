@@ -67,6 +67,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - replay.py           repeating a run from its replay line
 """
 
+from ds101.labs.required_evidence import RequiredEvidence
 from ds101.labs.stages.aim import Aim
 from ds101.labs.stages.evaluator import judge_in_stages
 from ds101.labs.stages.harness_nodes import ProtocolViolationError
@@ -74,4 +75,12 @@ from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage
 
-__all__ = ["Aim", "ModelCheckStage", "ProcessStage", "ProtocolViolationError", "SimulationStage", "judge_in_stages"]
+__all__ = [
+    "Aim",
+    "ModelCheckStage",
+    "ProcessStage",
+    "ProtocolViolationError",
+    "RequiredEvidence",
+    "SimulationStage",
+    "judge_in_stages",
+]

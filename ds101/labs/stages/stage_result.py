@@ -9,6 +9,7 @@ from typing import ClassVar
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
 from ds101.labs.replays.line import ReplayLine, Runtime
+from ds101.labs.required_evidence import RequiredEvidence
 from ds101.labs.specification import Parts, Property, Stage
 from ds101.labs.stages.crash_results import HANDLER_RETURNS
 from ds101.trace import Trace
@@ -91,6 +92,8 @@ class StageResult:
         note: The latest remark with which a run held, such as a measurement.
         missed_aim: The sentence for the report if most of the trials did not reach their situation.
         ruled_out: The first run that broke the property only by using a technique that the lab rules out.
+        sought: The task's required evidence that some run could have shown, each by its sentence.
+        shown: The required evidence that some run did show.
     """
 
     held: int = 0
@@ -104,6 +107,8 @@ class StageResult:
     missed_aim: str = ""
     ruled_out: Failure | None = None
     note: str = ""
+    sought: tuple[str, ...] = ()
+    shown: tuple[str, ...] = ()
 
     def record(self, result: CheckResult) -> None:
         """Record a run that did not break the property."""
@@ -112,3 +117,12 @@ class StageResult:
             self.note = result.note or self.note
         else:
             self.unexercised = result.headline
+
+    def look_for(self, required: RequiredEvidence, run: Run) -> None:
+        """Record whether a run shows some required evidence, unless an earlier run already has."""
+        if required.missing in self.shown or not required.applies_to(run):
+            return
+        if required.missing not in self.sought:
+            self.sought += (required.missing,)
+        if run.analysis(required.is_shown):
+            self.shown += (required.missing,)

@@ -1,22 +1,21 @@
 """A solution that does nothing, rejects every request or always replies alike is often safe, but earns no points."""
 
-from random import Random
-
 import pytest
 
 from autograder.mutants.trivial_solutions import TrivialSolution, trivial_solutions
 from ds101 import Node
 from ds101.labs import judge
-from ds101.labs.lab13.analysis.checks import check_availability
-from ds101.labs.lab13.stages import COMPACT_ADVERSARY, STORE_ADVERSARY
-from ds101.labs.specification import find_lab
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.trials import available
-from ds101.verdict import Verdict
 
 IN_MEMORY = frozenset({"orders", "simulation"})
-ONE_PER_LAB = list({solution.lab: solution for solution in trivial_solutions()}.values())
 SLOW_LABS = ("lab04", "lab08", "lab09", "lab13", "lab14")
+REPLICATED_LABS = ("lab09", "lab10", "lab11", "lab12", "lab13", "lab14")
+WITHOUT_REPLICATION = ("constant reply", "replicates nothing")
+OTHERS = [
+    solution
+    for solution in trivial_solutions()
+    if not (solution.lab in REPLICATED_LABS and solution.name in WITHOUT_REPLICATION)
+]
+ONE_PER_LAB = list({solution.lab: solution for solution in OTHERS}.values())
 
 pytestmark = pytest.mark.slow
 
@@ -29,20 +28,18 @@ def with_tier(solution: TrivialSolution):
 @pytest.mark.in_ci("lab02", "lab05", "lab11", "lab12")
 @pytest.mark.in_make_test("lab05", "lab11")
 @pytest.mark.sample(8)
-@pytest.mark.parametrize("solution", [with_tier(solution) for solution in trivial_solutions()])
+@pytest.mark.parametrize("solution", [with_tier(solution) for solution in OTHERS])
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)
     assert report.points == 0, report.text()
 
 
-@pytest.mark.parametrize("stage", [STORE_ADVERSARY, COMPACT_ADVERSARY], ids=["Store", "CompactStore"])
-def test_replies_without_values_are_no_evidence_of_availability_in_lab13(stage) -> None:
-    (echo,) = (solution for solution in trivial_solutions() if repr(solution) == "lab13: replies without a log")
-    parts = find_lab("lab13").parts_among(echo.parts())
-    run = stage.run(nodes_for(stage, parts), next(iter(stage.trials(Random(1), 1))))
-    assert available(run).verdict is Verdict.HOLDS
-    result = check_availability(run)
-    assert (result.verdict, result.headline) == (Verdict.INCONCLUSIVE, "No read returned a value.")
+@pytest.mark.parametrize("name", WITHOUT_REPLICATION)
+@pytest.mark.parametrize("lab", REPLICATED_LABS)
+def test_a_solution_without_replication_earns_nothing(lab: str, name: str) -> None:
+    (solution,) = (solution for solution in trivial_solutions() if (solution.lab, solution.name) == (lab, name))
+    report = judge(lab, *solution.parts(), worlds=IN_MEMORY)
+    assert report.points == 0, report.text()
 
 
 @pytest.mark.parametrize("solution", ONE_PER_LAB, ids=repr)

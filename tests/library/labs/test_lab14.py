@@ -14,7 +14,6 @@ from ds101.history import History, Operation
 from ds101.labs import judge
 from ds101.labs.lab14 import CompareAndSet, Get, Move, Put, Redirect, Replica, Reply, Request, analysis
 from ds101.labs.lab14.analysis import (
-    NOT_REPLICATED,
     Figure,
     check_availability,
     check_deletion,
@@ -153,18 +152,21 @@ def test_a_repeated_read_may_return_a_newer_value():
     assert check_safety(run_of(read(None), WRITE, read("a"), read("a", 2))).verdict is HOLDS
 
 
-@pytest.mark.parametrize("exchanges", [[], [WRITE], [(WRITE[0], None), read(None)]])
-def test_a_run_in_which_no_written_value_is_returned_proves_nothing(exchanges):
-    assert check_safety(run_of(*exchanges)).verdict is INCONCLUSIVE
+READS_BACK, REPLICATES = analysis.WORKING_STORE
 
 
-def test_a_run_earns_no_points_unless_two_nodes_store_data_and_nodes_exchange_messages():
+@pytest.mark.parametrize("exchanges", [[], [WRITE], [(WRITE[0], None), read(None)], [WRITE, read("a"), read("a", 2)]])
+def test_a_run_that_returns_fewer_than_two_written_values_is_no_evidence(exchanges):
+    assert not READS_BACK.is_shown(run_of(*exchanges))
+
+
+def test_a_run_shows_replication_only_if_two_nodes_store_data_and_nodes_exchange_messages():
     run = run_of(WRITE, (Get(AUDITOR, 1, "x"), Reply("a")))
     one_writer = replace(run, crash_sites={key: times for key, times in run.crash_sites.items() if key[0] == "n1"})
     no_messages = replace(run, trace=TraceBuilder(NODES).trace())
-    for check in (check_safety, check_availability):
-        assert check(run).verdict is HOLDS
-        assert check(one_writer).headline == check(no_messages).headline == NOT_REPLICATED
+    assert REPLICATES.is_shown(run)
+    assert not REPLICATES.is_shown(one_writer)
+    assert not REPLICATES.is_shown(no_messages)
 
 
 def test_a_violation_counts_even_in_a_run_without_replication():

@@ -12,7 +12,7 @@ from ds101.labs.lab02.analysis.client_model import ClientModel
 from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
-from ds101.labs.stages import Aim
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.student_nodes import Measured
 from ds101.trace import Trace
 from ds101.trials import Run
@@ -20,11 +20,9 @@ from ds101.trials import Run
 # The verdicts on a run: from the two reference models, and from the measurements of the server's state.
 
 MAX_GROWTH = 1.1
-# A solution that does almost nothing violates almost nothing, so a property holds only in a run that exercised it.
+# Two properties concern an outcome that few runs have. A run without it does not exercise them.
 NOT_EXERCISED = {
-    RuleGroup.AT_MOST_ONCE: "No Read ever showed a card with two charges.",
     RuleGroup.FINAL_CANCELLATION: "The server never answered Cancelled.",
-    RuleGroup.JUSTIFIED_SUCCESS: "No passenger ever received Done.",
     RuleGroup.JUSTIFIED_FAILURE: "No passenger ever received Failed, although some requests were lost.",
 }
 
@@ -50,13 +48,12 @@ def _findings_of(run: Run, is_volatile: bool) -> Findings:
     return _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
 
 
-def verdict(
-    run: Run, *rules: RuleGroup, requires: RuleGroup = RuleGroup.AT_MOST_ONCE, volatile: bool = False
-) -> CheckResult:
+def verdict(run: Run, *rules: RuleGroup, requires: RuleGroup | None = None, volatile: bool = False) -> CheckResult:
     """Return the first violation of these rules. Without one, the run must have exercised the rule `requires`."""
     findings = run.analysis(_findings_of, volatile)
-    missing = [rule for rule in (requires, RuleGroup.AT_MOST_ONCE) if rule not in findings.exercised]
-    default = inconclusive(NOT_EXERCISED[missing[0]]) if missing else holds()
+    default = holds()
+    if requires is not None and requires not in findings.exercised:
+        default = inconclusive(NOT_EXERCISED[requires])
     return findings.violations.earliest(rules, default=default)
 
 
@@ -76,6 +73,23 @@ def state_growth(run: Run) -> CheckResult:
         return inconclusive("The server left many of the 1,000 operations unanswered.")
     is_counting = any(isinstance(reply, Reply) and reply.charges > 50 for reply in replies)
     return holds() if is_counting else inconclusive("The server did not count the charges.")
+
+
+# The evidence that a solution does something.
+
+
+def _has_counted_two_charges(run: Run) -> bool:
+    return any(total.body.charges > 1 for total in run.sent(Charges))
+
+
+def _has_passengers(run: Run) -> bool:
+    return any(isinstance(operation.request, Charge) for operation in run.history)
+
+
+COUNTS_CHARGES = RequiredEvidence("No Read ever showed a card with two charges.", _has_counted_two_charges)
+COMPLETES_CALLS = RequiredEvidence(
+    "No passenger ever received Done.", lambda run: any(run.sent(Done)), applies_to=_has_passengers
+)
 
 
 def without_timer_changes(trace: Trace) -> Trace:

@@ -139,7 +139,6 @@ class ClientModel:
         call.is_excused = self._findings.is_volatile and has_old_news and call.known_restarts < restarts
         received = {answer.type for answer in call.answers}
         if outcome.type == "Done":
-            self._findings.exercised.add(RuleGroup.JUSTIFIED_SUCCESS)
             replies = [(answer.body.get("card"), answer.body.get("charges")) for answer in call.answers]
             card = outcome.body["card"]
             if (card, outcome.body["charges"]) not in replies or card != call.charge.body["card"]:

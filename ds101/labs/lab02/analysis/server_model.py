@@ -237,8 +237,6 @@ class ServerModel:
     def _check_total(self, answer: Event, at_least: int) -> None:
         card, total = self._cards[answer.body["card"]], answer.body["charges"]
         card.reported, at_most = max(card.reported, total), len(card.possible)
-        if answer.type == "Charges" and total > 1:
-            self._findings.exercised.add(RuleGroup.AT_MOST_ONCE)
         if card.is_wrong or at_least <= total <= at_most:
             return
         card.is_wrong, sent = True, f"The server sent {format_message(answer)}"

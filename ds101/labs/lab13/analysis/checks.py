@@ -11,15 +11,17 @@ from typing import Any
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Read, Register, Write
 from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
+from ds101.history import Operation
 from ds101.labs.lab13.analysis import requirements
 from ds101.labs.lab13.analysis.protocol_monitor import Leadership, Monitor, RuleGroup, Sent
 from ds101.labs.lab13.analysis.requirements import LINEARIZABLE
-from ds101.labs.lab13.given import Reply, Request, is_reply
+from ds101.labs.lab13.given import AppendEntries, AppendReply, Reply, Request, is_reply
 from ds101.labs.lab13.harness import NO_COMPACTION, STUDENT, FollowerModel, Timing, common_length, peers_in
 from ds101.labs.lab13.scenarios.log_histories import RELAY
 from ds101.labs.lab13.scenarios.systems import AUDITOR, RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
 from ds101.labs.numbered_requests import requests_in
-from ds101.labs.stages import Aim
+from ds101.labs.required_evidence import values_read_back
+from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.handler_runs import handler_runs
 from ds101.trace import Event
 from ds101.trials import Run, available
@@ -93,22 +95,43 @@ def check_linearizable(run: Run) -> CheckResult:
 def check_history(run: Run, replies: CheckResult = INCOMPLETE) -> CheckResult:
     """Search for a linearization of the history. If it is incomplete, return the result for the replies instead."""
     operations = list(requests_in(run.history, Request, is_reply))
-    searched = replies
-    if operations and not peers_in(run.settings):  # Test peers add writes that are not in the history.
-        searched = LINEARIZABLE.applied_to(linearizable(operations, Register(meaning=_as_register)))
-    return requiring_a_read(searched, run)
+    if not operations or peers_in(run.settings):  # Test peers add writes that are not in the history.
+        return replies
+    return LINEARIZABLE.applied_to(linearizable(operations, Register(meaning=_as_register)))
 
 
-def requiring_a_read(result: CheckResult, run: Run) -> CheckResult:
-    """Return a violation as it is, and any other result only if some read returned a value.
+# The evidence that a store works. It must come from a cluster without test peers, which would do the work themselves.
 
-    Otherwise, the result would also be true of nodes that reply to every request without storing anything.
-    """
-    has_read = any(
-        operation.outcome == "ok" and operation.request.value is None and operation.reply.value is not None
-        for operation in requests_in(run.history, Request, is_reply)
-    )
-    return result if has_read or result.verdict is Verdict.BROKEN else inconclusive("No read returned a value.")
+
+def _written_values(operation: Operation) -> list[str | None]:
+    is_write = isinstance(operation.request, Request) and operation.request.value is not None
+    return [operation.request.value] if is_write else []
+
+
+def _returned_values(operation: Operation) -> list[str | None]:
+    return [operation.reply.value] if isinstance(operation.reply, Reply) else []
+
+
+def _has_read_two_values(run: Run) -> bool:
+    # A constant reply can match one written value by chance.
+    return len({read.value for read in values_read_back(run.history, _written_values, _returned_values)}) >= 2
+
+
+def _has_replicated_a_request(run: Run) -> bool:
+    followers = {
+        sent.dst for sent in run.sent(AppendEntries) if any(entry.request is not None for entry in sent.body.entries)
+    }
+    return any(reply.src in followers and reply.body.index > 0 for reply in run.sent(AppendReply, success=True))
+
+
+def _is_cluster(run: Run) -> bool:
+    return not peers_in(run.settings)
+
+
+WORKING_STORE = (
+    RequiredEvidence("No run had reads that returned two different written values.", _has_read_two_values, _is_cluster),
+    RequiredEvidence("No follower ever acknowledged a client's request.", _has_replicated_a_request, _is_cluster),
+)
 
 
 # A comparison of the replies of n1 to a scripted sequence of messages with those of the follower model.
@@ -366,7 +389,7 @@ def check_availability(run: Run) -> CheckResult:
     """Check that the auditor received a Reply each time that it tried all nodes, and that no follower was stuck."""
     if run.audits:
         rule = requirements.for_task(requirements.CONNECTED_MAJORITY_REPLIES, run.settings)
-        return requiring_a_read(rule.applied_to(available(run)), run)
+        return rule.applied_to(available(run))
     attempts, size = [operation for operation in run.history if operation.client == AUDITOR], len(run.classes)
     if run.settings.get("scripted"):  # Here, n1 is the leader, and its followers acknowledge everything at once.
         deadline = REPLICATION_INTERVALS * Timing.of(run.settings).heartbeat
@@ -385,17 +408,15 @@ def check_availability(run: Run) -> CheckResult:
     )
     if began - healed < RECOVERY_TIMEOUTS * Timing.of(run.settings).max_timeout:
         return inconclusive("The run ended too soon after its last fault.")
-    result = inconclusive("None of the final reads returned a value.")
     for start in range(0, len(attempts) - size + 1, size):
         first, *_ = operations = attempts[start : start + size]
-        replies = [operation.reply for operation in operations if isinstance(operation.reply, Reply)]
-        if not replies:
+        if not any(isinstance(operation.reply, Reply) for operation in operations):
             since = f"{first.began - healed:.1f} s after the last fault"
             return broken(
                 f"{since}, a client sent {first.request!r} to each node in turn and received no Reply.",
                 rule=requirements.for_task(requirements.MAJORITY_REPLIES, run.settings),
             )
-        result = holds() if first.request.value is None and replies[0].value is not None else result
+    result = holds() if len(attempts) >= size else inconclusive("The run ended before its final requests.")
     # A request just before the auditor's would interrupt the leader's quiet period.
     quiet_since = max([healed, *(operation.ended or began for operation in run.history if operation.began < began)])
     return first_broken(check_replication(run, quiet_since, began), result)
