@@ -60,9 +60,7 @@ def _inspectable(part: type[Node]) -> type[Node]:
         state = dump_without_classes((attributes_of(self), dict(self.storage)))
         self.send(sender, StateSearched(request.text.encode() in state))
 
-    # The definitions of the student's classes would outweigh the data, and so would hide its growth.
-    measured = measurable(part, dump_without_classes)
-    return type(part.__name__, (measured,), {"_search_state": search, "__module__": part.__module__})
+    return type(part.__name__, (measurable(part),), {"_search_state": search, "__module__": part.__module__})
 
 
 def nodes_of(part: str) -> Callable[[Parts], Nodes]:

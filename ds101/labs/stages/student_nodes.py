@@ -14,10 +14,9 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Any
 
-import cloudpickle
-
 from ds101.errors import Mistake
 from ds101.labs.specification import Parts
+from ds101.model.code_transfer import dump_without_classes
 from ds101.model.messages import Message
 from ds101.model.node import Node, attributes_of, handler_for, on
 from ds101.trials.trial import Classes, Nodes, Settings
@@ -73,11 +72,13 @@ class Measured(Message):
     __ds101_shown_as__ = ("state", "size")
 
 
-def measurable(part: type[Node], pickled: Callable[[Any], bytes] = cloudpickle.dumps) -> type[Node]:
-    """Return a subclass that also replies to `Measure`, with the length of its state under `pickled`."""
+def measurable(part: type[Node]) -> type[Node]:
+    """Return a subclass that also replies to `Measure`, with the size of its state."""
 
     @on(Measure)
     def measure(self: Any, _: Measure, sender: str) -> None:
-        self.send(sender, Measured(len(pickled((attributes_of(self), dict(self.storage))))))
+        # The definitions of the student's classes would outweigh the data, and so would hide its growth.
+        state = dump_without_classes((attributes_of(self), dict(self.storage)))
+        self.send(sender, Measured(len(state)))
 
     return type(part.__name__, (part,), {"_measure": measure, "_is_measured": True, "__module__": part.__module__})
