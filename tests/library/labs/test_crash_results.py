@@ -186,8 +186,9 @@ def test_the_model_checker_tells_a_missing_handler_from_an_exception_that_claims
 @pytest.mark.parametrize(
     ("action", "is_allowed"),
     [
-        (lambda node, job: node.now(), True),
-        (lambda node, job: node.random.random(), True),
+        (lambda node, job: setattr(node, "began", node.now()), True),
+        (lambda node, job: setattr(node, "token", node.random.random()), True),
+        (lambda node, job: node.now(), False),  # A value that changes nothing does not stop the search.
         (lambda node, job: None, False),
     ],
 )

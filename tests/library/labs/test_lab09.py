@@ -9,7 +9,7 @@ import pytest
 from autograder.mutants import reference
 from ds101 import Call, Simulation, on
 from ds101.labs.lab09 import Request, Server, View, analysis, plot_failover, sold_twice
-from ds101.labs.lab09.analysis import Answer, Exchange, lost_writes, repeated_writes, unauthorized_replies
+from ds101.labs.lab09.analysis import READS_BACK, Answer, Exchange, lost_writes, repeated_writes, unauthorized_replies
 from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Suspect
 from ds101.labs.lab09.properties import availability
 from ds101.labs.lab09.stages import cluster_of
@@ -91,7 +91,8 @@ def test_no_reply_is_expected_once_both_copies_are_lost():
     audit = {AUDITOR: [Call(GATEWAY, Perform("get", "x"), 1.0)]}
     run = Trial(None, faults=faults, settings=PAIR, settle=0.3, audit=audit).run(cluster_of(RecoveringReplica, PAIR))
     assert run.history[-1].reply is None
-    assert availability.check(run).verdict is Verdict.INCONCLUSIVE
+    assert availability.check(run).verdict is not Verdict.BROKEN
+    assert not READS_BACK.is_shown(run)
 
 
 @pytest.mark.parametrize(("server", "primary"), [(Replica, "n4"), (RecoveringReplica, "n3")])

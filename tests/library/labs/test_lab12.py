@@ -16,7 +16,7 @@ from ds101.errors import Mistake
 from ds101.history import History
 from ds101.labs import judge
 from ds101.labs.lab12 import LAB, Heartbeat, HeartbeatReply, Member, RequestVote, Vote, forgotten_vote, reigns
-from ds101.labs.lab12.analysis import RuleGroup, check_rules
+from ds101.labs.lab12.analysis import WINS_ELECTIONS, RuleGroup, check_rules
 from ds101.labs.lab12.harness import FAST, HarnessPeer, whole_cluster
 from ds101.labs.lab12.properties import (
     election_restriction,
@@ -232,10 +232,11 @@ def test_a_voter_that_votes_only_for_a_favorite_candidate_fails() -> None:
     assert "without a current request" in headline_of(vote_granting, ("n2", "n1", YES), nodes=4)
 
 
-def test_a_reconstructed_heartbeat_is_inconclusive() -> None:
+def test_a_reconstructed_heartbeat_is_neither_a_violation_nor_evidence() -> None:
     builder = TraceBuilder()
     builder.message("n1", "n2", Heartbeat(3), detail="reconstructed")
-    assert leader_quorum.check(run_of(builder)).verdict is INCONCLUSIVE
+    assert leader_quorum.check(run_of(builder)).verdict is not BROKEN
+    assert not WINS_ELECTIONS.is_shown(run_of(builder))
 
 
 @pytest.mark.parametrize(

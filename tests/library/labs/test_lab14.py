@@ -27,6 +27,7 @@ from ds101.labs.lab14.harness import SearchState, StateSearched, nodes_of
 from ds101.labs.lab14.properties import NOT_CORRECT, cheap_reads
 from ds101.labs.lab14.scenarios import systems
 from ds101.labs.lab14.scenarios.systems import AUDITOR, grouped_nodes, keys_of, retried
+from ds101.labs.specification import find_lab
 from ds101.labs.stages.student_nodes import Measure, Measured
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder, Trial
@@ -276,9 +277,9 @@ def test_the_figures_of_an_incorrect_store_do_not_count():
 
 @pytest.mark.parametrize(("base", "writes", "points"), [(Tiny, 0, 4), (Wasteful, 3, 0)])
 def test_a_report_shows_the_figures_whether_or_not_they_meet_the_targets(monkeypatch, base, writes, points):
-    monkeypatch.setitem(
-        cheap_reads.data, "stages", cheap_reads.data["stages"][:1]
-    )  # The tiny stores tolerate no fault.
+    # The tiny stores tolerate no fault, and the benchmark alone writes too few values to be evidence.
+    monkeypatch.setitem(cheap_reads.data, "stages", cheap_reads.data["stages"][:1])
+    monkeypatch.delitem(find_lab("lab14").evidence, "FastStore")
     report = judge("lab14", type("FastStore", (base,), {}), only="cheap reads", worlds=frozenset({"simulation"}))
     assert report.points == points
     for shown in (report.text(), unescape(report._repr_html_())):
