@@ -81,7 +81,7 @@ def cap(dice: Dice, screen: Screen) -> Question:
         answer,
         [f"{name}: {_judge(run)[1]}." for name, run in zip(RUNS, runs, strict=True)],
         table=[
-            ("WriteAndRead", "Write sent", "Write acknowledged", "Read sent", "Read answered", "Result of the read"),
+            ("Run", "Write sent", "Write acknowledged", "Read sent", "Read answered", "Result of the read"),
             *((name, *run) for name, run in zip(RUNS, runs, strict=True)),
         ],
         mistakes=screen.answers(runs),

@@ -168,7 +168,7 @@ def anomaly(dice: Dice, screen: Screen) -> Question:
             for case, name, schedule in zip(CASES, wanted, schedules, strict=True)
         ],
         table=[
-            ("Action", *(f"Run {case}" for case in CASES)),
+            ("Step", *(f"Run {case}" for case in CASES)),
             *(
                 (number, *(f"{step.transaction}: {step}" for step in steps))
                 for number, steps in enumerate(zip(*schedules, strict=True), start=1)
