@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 from autograder.judge.handler_cache import memory
 from ds101.labs.specification import find_lab
-from ds101.labs.stages.evaluator import StageEvaluator
+from ds101.labs.stages.evaluator import StageEvaluator, missing_evidence
 
 SIMULATIONS = 3  # for each task, unless a property needs more
 MAX_STATES = 200  # for each search of the model checker
@@ -40,7 +40,10 @@ class FewTrials(StageEvaluator):
         if sum(other.runs for other in self._runners.values() if other.stage.kind == kind) < self._minimum[kind]:
             return True
         stages = [stage for stage in prop.data["stages"] if stage.kind in (kind, "simulation")]
-        if any(self._runners[stage.name].outcomes[prop.title].held for stage in stages):
+        outcomes = [self._runners[stage.name].outcomes[prop.title] for stage in stages]
+        if missing_evidence(outcomes):
+            return True
+        if any(outcome.held for outcome in outcomes):
             return False
         return runner.runs < SIMULATIONS or runner.stage is stages[-1]
 

@@ -150,7 +150,7 @@ def test_edits_to_supplied_files_are_saved_and_listed_with_their_replacements(tm
     for advice in ("`ds101 copy 07 --deck`", "`ds101 copy lab01`", f"{CHAPTER} (deleted)", "no replacement"):
         assert advice in output
     (setting,) = (line.strip() for line in output.splitlines() if "c.Ds101.points =" in line)
-    assert setting == 'c.Ds101.points = {"lab01": {"linear-time decoding": 7, "reflection-limit": 5}}'
+    assert setting == 'c.Ds101.points = {"lab01": {"length validation": 7, "reflection-limit": 5}}'
     write(root / "my_course.py", setting)
     with open_source(open_course(root), LAB) as source:
         assert source.released_cells["reflection-limit"].metadata.nbgrader.points == 5

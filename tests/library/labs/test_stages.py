@@ -409,7 +409,7 @@ def test_every_trial_on_real_processes_is_checked():
 def test_the_simulation_decides_a_property_if_a_random_draw_stops_the_model_checker(base, verdict):
     class Drawing(base):
         def persist(self) -> None:
-            self.random.random()
+            self.token = self.random.random()
             super().persist()
 
     assert verdicts(results_of(Drawing, [EXPLORED_UNIQUENESS])) == [verdict]
