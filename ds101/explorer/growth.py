@@ -25,7 +25,7 @@ REMEDY = "Give it a maximum, or limit the runs with timers= or prunes="
 
 
 def describe_growth(space: Space, frontier: Sequence[State], path_to: PathFinder) -> str:
-    """Return a sentence that names what keeps growing on the way to these states, or an empty string."""
+    """Return a message that names what keeps growing on the way to these states, or an empty string."""
     records: Counter[str] = Counter()
     sizes: dict[State, dict[str, float]] = {}
     for last in evenly_spaced(frontier, EXAMINED_PATHS):

@@ -21,7 +21,7 @@ class RequiredEvidence:
     """Something that every correct solution of a task does in at least one trial of each of the task's properties.
 
     Attributes:
-        missing: The sentence that a student reads if no trial has shown it.
+        missing: The message that a student reads if no trial has shown it.
         is_shown: Returns whether the run of a trial shows it.
         applies_to: Returns whether a run could show it at all. A property with no such run does not require it.
     """

@@ -112,7 +112,8 @@ class Peer:
         threads = []
         with suppress(OSError):
             while True:
-                connection, self.accepted_at = self.listener.accept()[0], time.perf_counter()
+                connection = self.listener.accept()[0]
+                self.accepted_at = time.perf_counter()
                 connection.settimeout(STALL_TIMEOUT)
                 self.connections.append(connection)
                 threads.append(threading.Thread(target=self._run_script, args=(connection,), name="peer", daemon=True))
@@ -155,7 +156,8 @@ class RawClient:
 
     def receive(self, size: int, timeout: float = AMPLE_TIMEOUT) -> bytes:
         """Return the next `size` bytes, or fewer if there is a problem."""
-        data, deadline = bytearray(), time.perf_counter() + timeout
+        data = bytearray()
+        deadline = time.perf_counter() + timeout
         try:
             while len(data) < size and not self.problem:
                 piece = self.connection.recv(min(READ_SIZE, size - len(data)))
@@ -266,7 +268,9 @@ def _relay(address: Address, size: int, connected: threading.Event, relay: Peer,
 
 def _forward(source: socket.socket, sink: socket.socket, size: int, relay: Peer) -> None:
     """Copy one direction of a connection in slices, and then pass on the end of the stream."""
-    receiver, sent, sent_at = Receiver(sink), 0, 0.0
+    receiver = Receiver(sink)
+    sent = 0
+    sent_at = 0.0
     with suppress(OSError):
         sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while data := source.recv(READ_SIZE):
@@ -274,6 +278,7 @@ def _forward(source: socket.socket, sink: socket.socket, size: int, relay: Peer)
                 while sent and receiver.is_unread(sent, time.perf_counter() - sent_at) and not relay.stopped.is_set():
                     time.sleep(SLICE_INTERVAL)
                 sink.sendall(piece)
-                sent, sent_at = sent + len(piece), time.perf_counter()
+                sent = sent + len(piece)
+                sent_at = time.perf_counter()
     with suppress(OSError):
         sink.shutdown(socket.SHUT_WR)

@@ -234,7 +234,8 @@ def invalid_payloads(random: Random, size: int) -> Iterator[InvalidPayload]:
     yield InvalidPayload((), "ff", padding=2**16)
     for _ in range(4 * size):
         payload = random.choice(INVALID_UTF8) + random_message(random).encode().hex()
-        step, joined = random.randint(0, 7), random.random() < 0.5
+        step = random.randint(0, 7)
+        joined = random.random() < 0.5
         yield InvalidPayload(random_messages(random, 1, 3), payload, step, joined, log_int(random, 0, 100))
 
 
@@ -402,7 +403,8 @@ def bad_clients(random: Random, size: int) -> Iterator[BadClient]:
     yield BadClient("crashes before it sends anything", "", "resets", count=12)
     yield BadClient("sends a valid frame and then invalid UTF-8", HELLO.hex() + "00000001ff", "closes", bystander=True)
     for _ in range(size):
-        length, cut = oversized_length(random), random.randrange(1, len(HELLO))
+        length = oversized_length(random)
+        cut = random.randrange(1, len(HELLO))
         yield BadClient(f"announces {length:,} bytes", f"{length:08x}", "stays", count=random.randint(2, 12))
         yield BadClient(f"crashes after byte {cut}", HELLO[:cut].hex(), "resets")
 

@@ -61,7 +61,8 @@ class ChargesOnce(ChargesEachTime):
 
 def lost_reply() -> Picture:
     """Draw a run in which a retry charges a card twice, above one in which it is charged once."""
-    bad, good = "Without deduplication: the card is charged twice", "With deduplication: the card is charged once"
+    bad = "Without deduplication: the card is charged twice"
+    good = "With deduplication: the card is charged once"
     return stack_diagrams({bad: _run(ChargesEachTime), good: _run(ChargesOnce)})
 
 

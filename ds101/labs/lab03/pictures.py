@@ -51,7 +51,8 @@ def detection_times(detectors: Sequence[type[Detector]], n: int, seed: int = 1) 
             world.crash(f"n{n // 2 + 1}")
             world.wait(n * detector.PERIOD)
             trace = world.trace
-        rate = sum(event.kind == "send" for event in trace) / (2.5 * n + n * (n - 1))
+        node_rounds = 2.5 * n + n * (n - 1)  # One node is down after the first 2.5 rounds.
+        rate = sum(event.kind == "send" for event in trace) / node_rounds
         alarms = [event for event in trace if verdict_of(event) == (f"n{n // 2 + 1}", True)]
         series[f"{detector.__name__}: {rate:.0f} messages"] = {
             rounds: len({alarm.node for alarm in alarms if alarm.at <= (2.5 + rounds) * detector.PERIOD})

@@ -133,7 +133,8 @@ def probe_completeness(run: Run) -> CheckResult:
     rounds = probe_rounds(len(line.nodes))
     for node, peer in line.pairs:
         for outage, span in ((outage, span) for outage in line.outages(peer) for span in line.up[node]):
-            begin, end = max(outage.begin, span.begin), min(outage.end, span.end) - line.margin / 10
+            begin = max(outage.begin, span.begin)
+            end = min(outage.end, span.end) - line.margin / 10
             deadline = begin + rounds * line.period + line.margin
             # A node that has restarted may reuse the number of a probe whose Ack is still in the network.
             if deadline > end or (line.restarted.get(node, end) < end and any(line.active_faults(begin, end))):

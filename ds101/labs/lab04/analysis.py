@@ -207,7 +207,8 @@ class Monitor:
         self.reliable_choices: int | None = None  # After this many choices, a violation made the loads uncertain.
         self.responses = 0
         self._settings, self._retries = run.settings, retries
-        self._period, self._margin = run.settings["PERIOD"], run.settings.get("margin", 0.0) + EPSILON
+        self._period = run.settings["PERIOD"]
+        self._margin = run.settings.get("margin", 0.0) + EPSILON
         self._backends = [node for node in run.classes if node != BALANCER]
         self._now, self._epoch = 0.0, 0
         self._reset(running=False)
@@ -384,7 +385,8 @@ class Monitor:
                 f"n1 should have sent {expected}, but the fields were {dict(send.body)}.",
             )
         if request.state is State.WAITING:
-            waited, limit = self._now - request.since, self._backoff_limit(request)
+            waited = self._now - request.since
+            limit = self._backoff_limit(request)
             self._record_backoff(request)
             if waited < limit / 2 - EPSILON:
                 self._report(

@@ -237,7 +237,8 @@ def backoff(run: Run) -> CheckResult:
     groups["waits"] = [share for shares in groups.values() for share in shares]
     for name, shares in groups.items():
         is_narrow = any(len(shares) >= count and max(shares) - min(shares) < spread for count, spread in MIN_SPREADS)
-        if is_narrow or (len(shares) >= MANY_BACKOFFS and (min(shares) > LOW or max(shares) < HIGH)):
+        misses_an_end = len(shares) >= MANY_BACKOFFS and (min(shares) > LOW or max(shares) < HIGH)
+        if is_narrow or misses_an_end:
             return broken(
                 f"All {len(shares)} {name} were between {min(shares):.0%} and "
                 f"{max(shares):.0%} of their limit, but they must be spread from 50% to 100%.",
@@ -256,7 +257,8 @@ def _not_uniform(shares: list[float], repeats: list[bool]) -> CheckResult | None
             rule=INDEPENDENT_JITTER,
         )
     for bound in (0.55, 0.625, 0.75, 0.875, 0.95):
-        below, expected = sum(share < bound for share in shares) / len(shares), 2 * bound - 1
+        below = sum(share < bound for share in shares) / len(shares)
+        expected = 2 * bound - 1
         if abs(below - expected) > MAX_DEVIATION / sqrt(len(shares)):
             return broken(
                 f"Of {len(shares)} waits, {below:.0%} were below {bound:.1%} of their limit. With uniform draws, about "

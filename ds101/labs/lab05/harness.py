@@ -181,7 +181,8 @@ class VectorNode(ClockNode):
             return next_vector(self, *received)
         kept = [*received, *(stamp for _, _, stamp in self._events[-2:])]
         copies = [dict(vector) for vector in kept]
-        vector, name = getattr(self._clock, method)(*received), f"{self.CLOCK.__name__}.{method}"
+        vector = getattr(self._clock, method)(*received)
+        name = f"{self.CLOCK.__name__}.{method}"
         if not isinstance(vector, dict) or {*vector} != {*self.names} or {*map(type, vector.values())} != {int}:
             nodes = ", ".join(self.names)
             raise Mistake(f"{name} must return a dict with an int for each of {nodes}, but it returned {vector!r}.")

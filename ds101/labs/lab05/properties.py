@@ -161,7 +161,8 @@ def vector_comparison(run: Run | View) -> CheckResult:
     answers = set()
     for state in states_of(run).values():
         for first, second, answer in state["_answers"]:
-            a, b = dict(first), dict(second)
+            a = dict(first)
+            b = dict(second)
             expected = ("same", "before", "after", "concurrent")[2 * is_ahead(a, b) + is_ahead(b, a)]
             if answer != expected:
                 return broken(f"relation({a}, {b}) returned {answer!r}, but the answer is {expected!r}.")

@@ -29,7 +29,9 @@ class NodeModel:
         events = [event for event in run.trace if event.node == node]
         rate = next((event.body["rate"] for event in events if event.kind == "skew"), 1.0)
         settings: Any = run.classes[node]
-        self.lease, self.renewal, self.drift = settings.LEASE / rate, settings.RENEWAL / rate, settings.DRIFT
+        self.lease = settings.LEASE / rate
+        self.renewal = settings.RENEWAL / rate
+        self.drift = settings.DRIFT
         self._events = events
         self._ended_at = run.ended_at
 
@@ -233,7 +235,10 @@ class HolderModel(NodeModel):
                 self._reply(event)
 
     def _write(self, event: Event) -> None:
-        at, text, token, client = event.at, event.body["text"], event.body["token"], event.body["client"]
+        at = event.at
+        text = event.body["text"]
+        token = event.body["token"]
+        client = event.body["client"]
         save = self.saves.get(client)
         if save is None or save.body["text"] != text:
             self.report(
@@ -360,7 +365,8 @@ class LockModel(NodeModel):
 
     def _acquire(self, event: Event) -> None:
         node, asked_at, at = event.src, event.body["asked_at"], event.at
-        is_duplicate, is_newest = (node, asked_at) in self.arrivals, asked_at > self.newest.get(node, -inf)
+        is_duplicate = (node, asked_at) in self.arrivals
+        is_newest = asked_at > self.newest.get(node, -inf)
         self.arrivals.setdefault((node, asked_at), at)
         self.oldest_allowed[node] = min(asked_at, self.oldest_allowed.get(node, inf) if is_duplicate else inf)
         self.may_wait.setdefault(node, (event.clock, at))
@@ -413,7 +419,10 @@ class LockModel(NodeModel):
         self.reserved_until, self.pending_renewal = min(self.reserved_until, event.at), None
 
     def _grant(self, event: Event) -> None:
-        node, token, asked_at, at = event.dst, event.body["token"], event.body["asked_at"], event.at
+        node = event.dst
+        token = event.body["token"]
+        asked_at = event.body["asked_at"]
+        at = event.at
         if (node, asked_at) not in self.arrivals:
             self.report(
                 EXCLUSION,

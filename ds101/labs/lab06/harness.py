@@ -96,7 +96,9 @@ class ErraticService(Server):
     FIRST_TOKEN = 1
 
     def start(self) -> None:
-        self.token, self.phase, self.expiry = self.FIRST_TOKEN - 1, 0, 0.0
+        self.token = self.FIRST_TOKEN - 1
+        self.phase = 0
+        self.expiry = 0.0
         self._end_phase_after(2, 4)
 
     def _end_phase_after(self, low: float, high: float) -> None:

@@ -29,7 +29,8 @@ def _lock_service(parts: Parts, settings: Settings) -> Classes:
 
 
 def _holder(parts: Parts, settings: Settings) -> Classes:
-    service, store = with_settings(ErraticService, **settings), with_settings(ErraticStore, **settings)
+    service = with_settings(ErraticService, **settings)
+    store = with_settings(ErraticStore, **settings)
     return {LOCK: service, "n1": _student(parts["Holder"], settings), STORE: store}
 
 

@@ -116,7 +116,10 @@ def overdue_client(run: Run) -> str:
             waiting.clear()
     limit = time_limit(run) - ROUNDING
     for client, end in {**ended, **dict.fromkeys(sorted(waiting), run.ended_at)}.items():
-        if end - asked[client] > limit and end > (due := max(asked[client], stable_since(run)) + limit):
+        if end - asked[client] <= limit:
+            continue
+        due = max(asked[client], stable_since(run)) + limit
+        if end > due:
             return (
                 f"{base_name(client)} sent Wait at {asked[client]:.2f} s, "
                 f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."

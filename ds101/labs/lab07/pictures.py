@@ -51,7 +51,8 @@ def data_flow() -> Picture:
         _arrow(canvas, (674, y), (720, y), f"d-t{3 * number}")
         _file(canvas, 780, y, *OUTPUTS[number])
     for row, (split, partition) in enumerate(product(range(2), repeat=2)):
-        y, color = 100 + 60 * row, f"d-t{3 * partition}"
+        y = 100 + 60 * row
+        color = f"d-t{3 * partition}"
         _arrow(canvas, (262, 130 + 120 * split), (320, y), color)
         _file(canvas, 380, y, *INTERMEDIATE[row])
         _arrow(canvas, (440, y), (590, 122 + 120 * partition + 16 * split), color)
@@ -80,7 +81,8 @@ def _arrow(canvas: SvgCanvas, tail: tuple[int, int], head: tuple[int, int], colo
 
 
 def _run(*, renames: bool) -> Trace:
-    run, task = TraceBuilder(("n2", "files", "n3") if renames else ("n2", "files")), Task("reduce", 0)
+    run = TraceBuilder(("n2", "files", "n3") if renames else ("n2", "files"))
+    task = Task("reduce", 0)
     run.message("n2", "files", Append("tmp-a" if renames else "out-0", *RESULT[0]))
     run.event("crash", "n2", detail="power failure")
     if renames:

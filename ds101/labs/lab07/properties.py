@@ -73,7 +73,8 @@ def deterministic_partitioning(run: Run) -> CheckResult:
     """
     first_answers: dict[Where, Operation] = {}
     for answer in (operation for operation in run.history if isinstance(operation.reply, There)):
-        first, parts = first_answers.setdefault(answer.request, answer), answer.request.parts
+        first = first_answers.setdefault(answer.request, answer)
+        parts = answer.request.parts
         for key, one, other in zip(
             keys_of(answer.request.page), first.reply.numbers, answer.reply.numbers, strict=True
         ):
@@ -169,7 +170,8 @@ def atomic_output(run: Run) -> CheckResult:
     for event, files in file_history(run):
         if event.kind != "deliver" or event.node != FILES or event.type not in ("Append", "Rename"):
             continue
-        appended, renamed = event.body.get("file", ""), event.body.get("names", {})
+        appended = event.body.get("file", "")
+        renamed = event.body.get("names", {})
         is_temporary = event.type == "Append" and appended not in outputs
         if is_temporary and (first := first_appends.setdefault(appended, event)).src != event.src:
             return broken(
@@ -208,8 +210,10 @@ def task_completion(run: Run) -> CheckResult:
     """Unless it crashes, a worker sends Done after each task that it receives. By then, all of the task's output files
     exist and contain the correct pairs. Map tasks agree on the partition of each key, and many keys fill all of them.
     """
-    result, job = inconclusive("No worker reported a task as done."), job_of(run)
-    tasks, partitions = set(all_tasks(job)), dict[str, tuple[int, str]]()
+    result = inconclusive("No worker reported a task as done.")
+    job = job_of(run)
+    tasks = set(all_tasks(job))
+    partitions = dict[str, tuple[int, str]]()
     for event, files in file_history(run):
         is_report = event.kind == "send" and event.type == "Done" and not event.is_reconstructed
         if is_report and (task := task_of(event)) in tasks:
@@ -257,7 +261,8 @@ def _partition_error(
             first_number, first_file = partitions.setdefault(key, (number, file))
             if first_number != number:
                 return SAME_PARTITION, f"The key {key!r} is in two different partitions: in {first_file} and in {file}."
-    count, empty = sum(map(len, keys.values())), [file for file in keys if not keys[file]]
+    count = sum(map(len, keys.values()))
+    empty = [file for file in keys if not keys[file]]
     if empty and count >= RANDOM_KEYS - 5 and job.PARTS <= MAX_FILLED_PARTS:  # A few random keys may be equal.
         return WRITES_ALL_PARTITIONS, f"It has {count} keys, but none of them is in {empty[0]}."
     return None
@@ -322,8 +327,10 @@ def phase_ordering(run: Run) -> CheckResult:
     """The coordinator assigns no reduce task until every map task is done, and it does not report the job as finished
     until every reduce task is done.
     """
-    result, job = inconclusive("No reduce task was assigned."), job_of(run)
-    sent, received = set[Task](), set[Task]()
+    result = inconclusive("No reduce task was assigned.")
+    job = job_of(run)
+    sent = set[Task]()
+    received = set[Task]()
     for event in run.trace:
         if event.type == "Done" and event.kind in ("send", "deliver") and event.src != COORDINATOR:
             (sent if event.kind == "send" else received).add(task_of(event))
@@ -332,7 +339,8 @@ def phase_ordering(run: Run) -> CheckResult:
         elif event.kind == "send" and event.node == COORDINATOR and event.type in ("Task", "Finished"):
             if event.type == "Task" and task_of(event).kind != "reduce":
                 continue
-            result, phase = holds(), "map" if event.type == "Task" else "reduce"
+            result = holds()
+            phase = "map" if event.type == "Task" else "reduce"
             if missing := [task.number for task in job.tasks(phase) if task not in received]:
                 action = "assigned a reduce task" if phase == "map" else "sent Finished"
                 rule = MAP_BEFORE_REDUCE if phase == "map" else REDUCE_BEFORE_FINISHED
@@ -395,7 +403,8 @@ def straggler_tolerance(run: Run) -> CheckResult:
     is_answered = any(isinstance(operation.reply, Finished) for operation in run.history)
     if finished == inf and is_answered:
         return broken(f"No worker ever finished {task.kind} task {task.number}.", rule=EVERY_TASK_RUNS)
-    end, limit = min(finished, run.ended_at), time_limit(run)
+    end = min(finished, run.ended_at)
+    limit = time_limit(run)
     if end > limit and end > (due := stable_since(run) + limit):
         return broken(
             f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.",
@@ -433,7 +442,8 @@ def end_to_end_correctness(run: Run) -> CheckResult:
         return inconclusive("A worker sent a write that was too long for the trace of real processes.")
     if not any(isinstance(operation.reply, Finished) for operation in run.history):
         return inconclusive("No client received Finished.")
-    job, (*_, (_, files)) = job_of(run), file_history(run)
+    job = job_of(run)
+    (*_, (_, files)) = file_history(run)
     outputs = [file for task in job.tasks("reduce") for file in job.outputs(task)]
     expected = {key: [value] for key, value in job.JOB.run(job.INPUT).items()}
     error = difference(group(pair for file in outputs for pair in files.read(file)), expected)

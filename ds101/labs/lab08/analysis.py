@@ -62,7 +62,8 @@ def final_audit(run: Run) -> list[Operation]:
     A generated trial always meets the conditions, but shrinking can remove the steps that it needs to do so.
     """
     audit = [operation for operation in run.history if operation.client == AUDITOR]
-    history, deadline = assignments(run), DEADLINE * run.settings["RETRY_INTERVAL"]
+    history = assignments(run)
+    deadline = DEADLINE * run.settings["RETRY_INTERVAL"]
     if not audit or audit[0].began < max(run.last_fault_at, history[-1].at) + deadline:
         return []
     for node in run.down:
@@ -221,7 +222,8 @@ class Reply(NamedTuple):
 def replies(run: Run) -> Iterator[Reply]:
     """Check each configuration that the controller sent."""
     shards = run.settings["SHARDS"]
-    previous, states = Configuration(0, [FIRST] * shards), {_State((FIRST,))}
+    previous = Configuration(0, [FIRST] * shards)
+    states = {_State((FIRST,))}
     unanswered: list[Event] = []
     for event in run.trace:
         if event.kind == "deliver" and event.type in (Join.__name__, Leave.__name__):
@@ -269,7 +271,8 @@ def _balance(state: _State, previous: Configuration, current: Configuration) -> 
             return OWNERS_ARE_MEMBERS, (
                 f"Configuration {current.number} assigns shard {shard} to {owner}, but the members are {members}."
             )
-    most, least = max(state.members, key=owners.count), min(state.members, key=owners.count)
+    most = max(state.members, key=owners.count)
+    least = min(state.members, key=owners.count)
     if owners.count(most) > owners.count(least) + 1:
         return EVEN_SHARES, (
             f"In configuration {current.number}, {most} has {owners.count(most)} shards "
@@ -326,7 +329,8 @@ class _Server:
 
 def demands(run: Run) -> Iterator[Demand]:
     """Yield each request that a server had to answer, and each handover of a shard that it had to keep."""
-    model, may_pull = _Model(run), not _pushes_shards(run)
+    model = _Model(run)
+    may_pull = not _pushes_shards(run)
     for event in run.trace:
         yield from model.overdue(event.at)
         if event.type == "Configuration" and event.kind in ("send", "deliver"):
@@ -349,7 +353,8 @@ def _pushes_shards(run: Run) -> bool:
     Other messages between such servers cannot take a shard away, so they do not excuse a server from answering.
     """
     unprompted: set[str | None] = set()  # The events that started a handler without a request from another server.
-    crashed, handovers = set[str](), set[tuple[int, int]]()
+    crashed = set[str]()
+    handovers = set[tuple[int, int]]()
     for event in run.trace:
         if event.kind == "crash":  # After a restart, a timer may continue a handover that was requested earlier.
             crashed.add(event.node)

@@ -170,7 +170,8 @@ def migration_completion(run: Run) -> CheckResult:
     """Within 20 RETRY_INTERVALs of the last fault and the last configuration change, every shard is served by the
     server that the controller assigned it to, all others reply NotMine, and no server is still sending shards.
     """
-    audit, owners = final_audit(run), assignments(run)[-1].owners
+    audit = final_audit(run)
+    owners = assignments(run)[-1].owners
     if not audit:
         return inconclusive(NO_AUDIT)
     for operation in audit:
@@ -306,7 +307,8 @@ def termination(run: Run) -> CheckResult:
     a read of all accounts is answered, and so is a retry of any client's latest request. Servers that do not handle a
     request reply NotMine. A server without shards may have been retired by then.
     """
-    audit, owners = final_audit(run), assignments(run)[-1].owners
+    audit = final_audit(run)
+    owners = assignments(run)[-1].owners
     attempts = defaultdict[tuple[str, int], dict[str, Operation]](dict)  # The last attempt at each server.
     for attempt in audit:
         attempts[attempt.request.client, attempt.request.number][attempt.node] = attempt
@@ -330,7 +332,8 @@ def termination(run: Run) -> CheckResult:
                     evidence=shown,
                     rule=REPLIES_NOT_MINE,
                 )
-        if len(silent := [node for node in sorted(involved & by_server.keys()) if by_server[node].reply is None]) > 1:
+        silent = [node for node in sorted(involved & by_server.keys()) if by_server[node].reply is None]
+        if len(silent) > 1:
             return broken(
                 f"{' and '.join(silent)} neither answered {last.request} nor replied NotMine.",
                 evidence=shown,

@@ -119,7 +119,9 @@ class ViewService(Node):
     TIMEOUT = 4  # The number of periods without a heartbeat after which a server is suspected.
 
     def start(self) -> None:
-        self.view, self.is_ready, self.is_lost = View(0, None, None), False, False
+        self.view = View(0, None, None)
+        self.is_ready = False
+        self.is_lost = False
         self.incarnations: dict[str, int] = {}
         self.heard_at: dict[str, float] = {}
         self.members: dict[str, int] = {}  # The incarnations of the current view's primary and backup.

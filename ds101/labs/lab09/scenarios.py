@@ -221,7 +221,8 @@ def late_requests(random: Random, backups: str) -> System:
             call(op, random.choice(keys), PERIOD / 10, at) for op in random.choices(ops, k=length)
         ]
     if backups == "always":
-        times = sorted(round(end + random.uniform(0, 3) * PERIOD, 6) for _ in range(random.choice((1, 1, 2))))
+        suspicions = random.choice((1, 1, 2))
+        times = sorted(round(end + random.uniform(0, 3) * PERIOD, 6) for _ in range(suspicions))
         workload["operator"] = [_suspicion(random, at) for at in times]
 
     link = {"jitter": log_uniform(random, 0.5, 3) * PERIOD, "reorder": 0.6, "loss": random.choice((0.0, 0.3, 0.5))}

@@ -89,7 +89,9 @@ class Connectivity:
 
     def timely_majority(self, request: Request) -> list[str]:
         """Return the request's node and the peers that it could rely on until the deadline, if they are a majority."""
-        node, begin, end = request.arrival.dst, request.arrival.at, request.arrival.at + DEADLINE
+        node = request.arrival.dst
+        begin = request.arrival.at
+        end = request.arrival.at + DEADLINE
         slow = {frozenset((event.src, event.dst)) for event in self._slow if begin <= event.at <= end}
         timely = [peer for peer in self._faults.reachable(node, begin, end) if frozenset((node, peer)) not in slow]
         return timely if 2 * len(timely) > len(self._faults.nodes) else []

@@ -276,7 +276,9 @@ def no_lost_writes(run: Run) -> CheckResult:
     """Ten anti-entropy periods after the last fault and the last write, every acknowledged write is among the siblings,
     unless the context of another write covers it.
     """
-    reads, replaced, is_exercised = final_reads(run), replacements(run.history), False
+    reads = final_reads(run)
+    replaced = replacements(run.history)
+    is_exercised = False
     for write in run.history:
         put = write.request
         if isinstance(put, Put) and isinstance(write.reply, Stored) and (put.key, put.value) not in replaced:

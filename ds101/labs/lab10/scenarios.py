@@ -386,7 +386,8 @@ def audited_writes(random: Random) -> System:
         slow_link = node, ANY_NODE, ("delay", SLOW_HOP), ("one_way", True)
         faults.extend(begin_and_end(begin, end, "one link", *slow_link, number=len(faults)))
         if random.random() < RESTART_CHANCE:
-            crash, restart = round(end - HOP, 6), round(end + HOP, 6)
+            crash = round(end - HOP, 6)
+            restart = round(end + HOP, 6)
             faults.extend(begin_and_end(crash, restart, "crash", node, number=len(faults)))
 
     for number in range(random.randint(3, 6)):

@@ -70,7 +70,8 @@ class _Replica:
 
 def expectations(run: Run) -> Iterator[Expectation]:
     """Yield the expectation for each read in a run. The auditor's reads must reflect the updates of all nodes."""
-    model, operations = _Model(run), list(run.history)
+    model = _Model(run)
+    operations = list(run.history)
     origins: dict[str | None, int] = {}  # The operation of each invocation, and of each request's send event.
     carried: dict[str | None, Additions] = {}
     for event in run.trace:

@@ -166,9 +166,13 @@ def check_single_votes(run: Run | View) -> CheckResult:
 
 def check_voters_logs(run: Run | View) -> CheckResult:
     """Check that no node votes for a candidate whose request describes a less up-to-date log than its own."""
-    claimed, result = _claimed_logs(run), inconclusive(NO_VOTE)
+    claimed = _claimed_logs(run)
+    result = inconclusive(NO_VOTE)
     for vote in run.sent(Vote, granted=True):
-        voter, candidate, term, result = vote.src, vote.dst, vote.body.term, holds()
+        voter = vote.src
+        candidate = vote.dst
+        term = vote.body.term
+        result = holds()
         if (log := claimed.get((candidate, term), LOGS[candidate])) < LOGS[voter]:
             return broken(
                 f"{voter} voted for {candidate} in term {term}, although {candidate}'s log is less up to date. "
@@ -192,7 +196,8 @@ def check_claimed_logs(run: Run | View) -> CheckResult:
 
 def check_sent_majorities(view: View) -> CheckResult:
     """Check that a majority of votes has been sent to each leader. A state does not show which of them arrived."""
-    votes, leaders = list(ballots(view)), leaders_in(view)
+    votes = list(ballots(view))
+    leaders = leaders_in(view)
     for term, leader in leaders:
         voters = {leader, *(vote.voter for vote in votes if (vote.candidate, vote.term) == (leader, term))}
         if 2 * len(voters) <= len(view.nodes):
@@ -283,7 +288,8 @@ def no_transfer(heartbeat: str, *symptoms: Requirement) -> RuledOut:
 
 def _find_transfer(heartbeat: str, run: Run) -> Sighting | None:
     """Find a leader's message to a single peer after which the peer campaigns or the leader falls silent."""
-    own, handlers = own_types(run), run.analysis(handler_runs)
+    own = own_types(run)
+    handlers = run.analysis(handler_runs)
     campaigns = {handler.trigger.cause for handler in handlers if handler.sent("RequestVote")}
     last_heartbeats = {(send.src, send.body["term"]): send for handler in handlers for send in handler.sent(heartbeat)}
     leading: dict[str, Event] = {}  # Each leader's latest heartbeat, until it restarts or learns of a higher term.
@@ -333,8 +339,11 @@ class NodeModel:
         self, name: str, nodes: tuple[str, ...], settings: Any, violations: Violations[RuleGroup], *, simulated: bool
     ) -> None:
         self.name, self.peers = name, [node for node in nodes if node != name]
-        self.violations, self.simulated, self.majority = violations, simulated, len(nodes) // 2 + 1
-        (self.shortest, self.longest), self.interval = settings.ELECTION_TIMEOUT, settings.HEARTBEAT_INTERVAL
+        self.violations = violations
+        self.simulated = simulated
+        self.majority = len(nodes) // 2 + 1
+        (self.shortest, self.longest) = settings.ELECTION_TIMEOUT
+        self.interval = settings.HEARTBEAT_INTERVAL
         self.max_term = self.sent_term = Member.FIRST_TERM
         self.spent_term = 0  # The highest term in which the node may have no vote left to grant.
         self.requests: set[tuple[int, str]] = set()  # The terms and senders of the requests that were not stale.
@@ -426,7 +435,8 @@ class NodeModel:
     def _enter(self, term: int, event: Event) -> None:
         if term > self.min_term:
             action = "received" if event.kind == "deliver" else "sent"
-            self.min_term, self.min_term_reason = term, f"{action} a {event.type} for term {term}"
+            self.min_term = term
+            self.min_term_reason = f"{action} a {event.type} for term {term}"
             self.may_reset_at, self.owed = event.at, {}
 
     def _receive(self, event: Event, term: int) -> None:
@@ -437,7 +447,8 @@ class NodeModel:
         self.max_term = max(self.max_term, term)
         if event.type == "RequestVote" and term == self.min_term:
             self.requests.add((term, sender))
-            log, own_log = Entry(event.body["last_log_term"], event.body["last_log_index"]), LOGS[self.name]
+            log = Entry(event.body["last_log_term"], event.body["last_log_index"])
+            own_log = LOGS[self.name]
             if log >= own_log:
                 if is_current and term > self.spent_term:
                     rule = RuleGroup.VOTES_FOR_BETTER_LOG if log > own_log else RuleGroup.VOTES_FOR_EQUAL_LOG
@@ -489,7 +500,8 @@ class NodeModel:
             self._lead(event, term)
 
     def _start_election(self, event: Event, term: int) -> None:
-        action, waited = f"{self.name} started an election for term {term}", event.at - self.reset_at
+        action = f"{self.name} started an election for term {term}"
+        waited = event.at - self.reset_at
         if not self.min_term < term <= self.max_term + 1:
             previous = self.min_term if term <= self.min_term else self.max_term
             self._report(RuleGroup.INCREMENTS_TERM, f"{action}, although its previous term was {previous}.")
@@ -510,7 +522,9 @@ class NodeModel:
             self._report(RuleGroup.RANDOMIZES_TIMEOUT, problem, event.at - 2 * waited, event.at)
         self._enter(term, event)
         self.election_term, self.spent_term = term, max(self.spent_term, term)
-        self.last_timeout, self.timeout_rule, self.sent_at_timeout = waited, RuleGroup.TIMES_OUT, ""
+        self.last_timeout = waited
+        self.timeout_rule = RuleGroup.TIMES_OUT
+        self.sent_at_timeout = ""
         self._require_reset(self.handler_at, "started its previous election")
         self._owe(
             "RequestVote", self.peers, event.at, RuleGroup.ASKS_ALL_PEERS, f"did not ask {{}} to vote in term {term}."
@@ -528,10 +542,12 @@ class NodeModel:
             self.leader_term, self.replied_at = term, dict.fromkeys(self.peers, event.at)
             self.has_had_leader = True
         # With CheckQuorum, a leader that has no recent replies from a majority may step down before its next heartbeat.
-        self.may_reset_at, self.timeout_rule = event.at + self.interval, RuleGroup.TIMES_OUT_AFTER_LEADING
+        self.may_reset_at = event.at + self.interval
+        self.timeout_rule = RuleGroup.TIMES_OUT_AFTER_LEADING
         self.owed.pop(("Heartbeat", event.dst), None)
         recent = event.at + self.interval - self.shortest + TIMER_TOLERANCE
-        if term >= self.max_term and 1 + sum(at > recent for at in self.replied_at.values()) >= self.majority:
+        supporters = 1 + sum(at > recent for at in self.replied_at.values())
+        if term >= self.max_term and supporters >= self.majority:
             problem = f"was the leader of term {term}, but it sent {{}} no heartbeat for a minimum election timeout."
             self._owe("Heartbeat", [event.dst], event.at, RuleGroup.KEEPS_LEADING, f"{problem} {STEP_DOWN_RULE}")
 
@@ -598,7 +614,8 @@ class StablePeriod:
 
     def __init__(self, run: Run) -> None:
         settings: Any = next(iter(run.classes.values()))
-        (shortest, self.longest), self.interval = settings.ELECTION_TIMEOUT, settings.HEARTBEAT_INTERVAL
+        (shortest, self.longest) = settings.ELECTION_TIMEOUT
+        self.interval = settings.HEARTBEAT_INTERVAL
         # A fault is not over until the messages that it delayed have arrived.
         healed_at = run.last_fault_at
         earlier = {event.id for event in run.trace if event.kind == "send" and event.at <= healed_at}
@@ -670,9 +687,9 @@ def _student_senders(run: Run, kind: str, **fields: object) -> set[str]:
 
 
 GRANTS_VOTES = RequiredEvidence(
-    "No node of yours ever granted a vote.", lambda run: bool(_student_senders(run, "Vote", granted=True))
+    "None of your nodes ever granted a vote.", lambda run: bool(_student_senders(run, "Vote", granted=True))
 )
 WINS_ELECTIONS = RequiredEvidence(
-    "No node of yours ever won an election, in which it sends a RequestVote and later a Heartbeat.",
+    "None of your nodes ever won an election, which takes a RequestVote and later a Heartbeat.",
     lambda run: bool(_student_senders(run, "RequestVote") & _student_senders(run, "Heartbeat")),
 )

@@ -256,7 +256,9 @@ class DirectedPeer(HarnessPeer):
         """Return the peers whose votes in this term are consistent with sending this kind of message."""
         ballots = self._ballots(term)
         if kind == HEARTBEAT:
-            return [peer for peer in ballots if 2 * list(ballots.values()).count(peer) > len(self.peers) + 1]
+            votes = list(ballots.values())
+            cluster_size = len(self.peers) + 1
+            return [peer for peer in ballots if 2 * votes.count(peer) > cluster_size]
         if kind in (REQUEST, GRANT):
             return [peer for peer in ballots if ballots[peer] == (peer if kind == REQUEST else self.SUBJECT)]
         return list(ballots)

@@ -17,7 +17,8 @@ SHOWN_FIELDS = ("term", "granted")  # The logs play no part in this story.
 
 def forgotten_vote() -> Picture:
     """Draw two runs in which n3 votes and then restarts: one with two leaders in a term, and one with a single one."""
-    bad, good = "Bad run: n3 forgets its vote", "Good run: n3 reads its vote from storage"
+    bad = "Bad run: n3 forgets its vote"
+    good = "Good run: n3 reads its vote from storage"
     return stack_diagrams({bad: _run(remembers=False), good: _run(remembers=True)})
 
 

@@ -268,7 +268,8 @@ def message_complexity(run: Run) -> CheckResult:
                 return unstable
             problem = f"{send.src} asked for votes in term {send.body['term']}, although {leader} was the leader."
             return broken(problem, evidence=Span(send.at - period.interval, send.at), rule=NO_VOTE_REQUESTS)
-    counts, intervals = Counter(send.type for send in period.sends), period.seconds / period.interval
+    counts = Counter(send.type for send in period.sends)
+    intervals = period.seconds / period.interval
     limit = 2 * (len(run.classes) - 1)
     if counts.total() <= limit * (intervals + PARTIAL_INTERVALS):
         return holds()

@@ -252,7 +252,8 @@ def restarts_in_new_terms(random: Random) -> System:
         kind = random.choice((HEARTBEAT, HEARTBEAT, REQUEST))
         action = PeerAction(kind, random.choice((1, 2, 6)), "", _any_sender(random), copies=1, rival_copies=0)
         calls.append(TimedCall(director, action, shortest, at=begin))
-        crash_at, restart_at = round(begin + shortest / 2, 6), round(begin + shortest, 6)
+        crash_at = round(begin + shortest / 2, 6)
+        restart_at = round(begin + shortest, 6)
         crashes += begin_and_end(crash_at, restart_at, "crash", subject, number=len(crashes))
     return System(
         nodes=system.nodes,

@@ -60,7 +60,8 @@ class FollowerModel(NamedTuple):
         self, term: int, commit: int, previous: int, previous_term: int, terms: Sequence[int]
     ) -> tuple[FollowerModel, bool]:
         """Handle an AppendEntries whose entries have these terms."""
-        state, end = self.in_term(term), previous + len(terms)
+        state = self.in_term(term)
+        end = previous + len(terms)
         if term < self.term or previous < 0 or (0, *self.log)[previous : previous + 1] != (previous_term,):
             return state, False
         log = self.log if self.log[previous:end] == tuple(terms) else (*self.log[:previous], *terms)
@@ -282,7 +283,9 @@ class Rival(Peer):
                 self.send(leader, self.last_success)
             return
         self._adopt(request.term)
-        previous, terms, old_log = request.prev_log_index, [entry.term for entry in request.entries], self.model.log
+        previous = request.prev_log_index
+        terms = [entry.term for entry in request.entries]
+        old_log = self.model.log
         self.model, success = self.model.append(
             request.term, request.leader_commit, previous, request.prev_log_term, terms
         )
@@ -320,7 +323,8 @@ class Rival(Peer):
 
     def _adopt(self, term: int) -> None:
         if term > self.model.term:
-            self.model, self.voters = self.model.in_term(term), set()
+            self.model = self.model.in_term(term)
+            self.voters = set()
 
     def _is_leader(self) -> bool:
         return 2 * len(self.voters) > len(self.peers) + 1
@@ -391,7 +395,8 @@ class Supporter(Peer):
         self.refuses = False
 
     def append(self, request: AppendEntries, leader: str) -> None:
-        previous, end = request.prev_log_index, request.prev_log_index + len(request.entries)
+        previous = request.prev_log_index
+        end = request.prev_log_index + len(request.entries)
         if not self.SILENT and request.prev_log_term == request.term and (request.term, previous) > self.received:
             # It cannot have an entry from this term, such as a no-op entry, before the leader has sent it.
             self.send(leader, AppendReply(request.term, False, int(min(previous - 1, self.matching))))

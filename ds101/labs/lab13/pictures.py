@@ -66,7 +66,8 @@ GOOD_ENDING = (
 
 def lost_sale() -> Picture:
     """Draw the logs of five nodes in a run that loses a confirmed sale, and in one that follows the commit rule."""
-    bad, good = _run(BAD, BEGINNING + BAD_ENDING), _run(GOOD, BEGINNING + GOOD_ENDING)
+    bad = _run(BAD, BEGINNING + BAD_ENDING)
+    good = _run(GOOD, BEGINNING + GOOD_ENDING)
     return Picture(bad.svg + good.svg, bad.text + good.text)
 
 

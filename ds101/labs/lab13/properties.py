@@ -161,7 +161,8 @@ def log_replication(run: Run) -> CheckResult:
 
 def _heartbeat_gaps(run: Run, leadership: Leadership) -> Iterator[CheckResult]:
     """Yield a violation for each time that a running leader neglected a follower or gave up for no reason."""
-    timing, ended = Timing.of(run.settings), min(leadership.ended, run.ended_at)
+    timing = Timing.of(run.settings)
+    ended = min(leadership.ended, run.ended_at)
     name = f"n1 won the election for term {leadership.term} at {leadership.began:.3f} s"
 
     for node in sorted(run.classes.keys() - {STUDENT}):
@@ -203,12 +204,14 @@ def _may_step_down(run: Run, leadership: Leadership, last_sent: Seconds) -> bool
         and event.node == STUDENT
         and (event.kind == "fire" or (event.kind, event.type) == ("deliver", "Request"))
     )
-    return any(2 * (len(responsive(leadership, at - window, at - EPSILON)) + 1) <= len(run.classes) for at in checks)
+    followers_heard = (len(responsive(leadership, at - window, at - EPSILON)) for at in checks)
+    return any(2 * (count + 1) <= len(run.classes) for count in followers_heard)
 
 
 def _quiet_periods(run: Run) -> Iterator[CheckResult]:
     """Check each long period without faults, requests, commands to the test peers and rival leaders or candidates."""
-    timing, own = Timing.of(run.settings), own_types(run)
+    timing = Timing.of(run.settings)
+    own = own_types(run)
     routine = {"Vote", "AppendReply", *own}
     times = [0.0, run.ended_at, *delayed_arrivals(run)]
     for event in run.trace:
@@ -337,7 +340,8 @@ def bounded_state(run: Run) -> CheckResult:
         return inconclusive("Fewer than 95% of the requests were answered.")
     total = len({operation.request for operation in requests})
     for node, measured in sizes.items():
-        early, late = max(measured[: len(measured) // 2]), max(measured[len(measured) // 2 :])
+        early = max(measured[: len(measured) // 2])
+        late = max(measured[len(measured) // 2 :])
         if late > MAX_GROWTH * early:
             return broken(
                 f"The state of {node} peaked at {early:,} bytes after about {FEW_REQUESTS} requests, "
@@ -438,7 +442,9 @@ def _find_late_acknowledgment(run: Run) -> Sighting | None:
     unanswered: dict[str, Event] = {}
     received = Counter[str]()  # The highest index that each node has received in one of the given messages.
     for handler in _student_handlers(run):
-        trigger, node, replies = handler.trigger, handler.trigger.node, handler.sent("AppendReply")
+        trigger = handler.trigger
+        node = handler.trigger.node
+        replies = handler.sent("AppendReply")
         if trigger.type in FROM_LEADER:
             body = trigger.body
             end = body["prev_log_index"] + len(body["entries"]) if "entries" in body else body["last_included_index"]

@@ -67,7 +67,8 @@ def _paint_group(canvas: SvgCanvas, group: str) -> None:
 
 
 def _paint_move(canvas: SvgCanvas) -> None:
-    start, end = GROUP_LEFT["a"] + GROUP_WIDTH - 45, GROUP_LEFT["b"] + 10
+    start = GROUP_LEFT["a"] + GROUP_WIDTH - 45
+    end = GROUP_LEFT["b"] + 10
     y = SHARD_TOP + BOX_HEIGHT / 2
     canvas.add("arrows", line(start, y, end - 8, y, "d-arrow d-dashed d-t3"))
     canvas.add("arrows", path(f"M{end} {y} l-9 -4 v8 z", "d-tip d-t3"))

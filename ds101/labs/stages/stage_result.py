@@ -92,7 +92,7 @@ class StageResult:
         note: The latest remark with which a run held, such as a measurement.
         missed_aim: The sentence for the report if most of the trials did not reach their situation.
         ruled_out: The first run that broke the property only by using a technique that the lab rules out.
-        sought: The task's required evidence that some run could have shown, each by its sentence.
+        sought: The task's required evidence that some run could have shown, each by its message.
         shown: The required evidence that some run did show.
     """
 

@@ -55,7 +55,8 @@ def frame_format(worker: IsolatedWorker, text: Text) -> CheckResult:
     payload, which is the message in UTF-8.
     """
     outcome = worker.ask(text.unit * text.times, timeout=CALL_TIMEOUT)
-    expected, call = frame(text.unit * text.times), _format_call(text)
+    expected = frame(text.unit * text.times)
+    call = _format_call(text)
     if next_step := unwritten(outcome):
         return to_do(next_step)
     if raised(outcome, FrameTooLarge):
@@ -86,7 +87,8 @@ def frame_format(worker: IsolatedWorker, text: Text) -> CheckResult:
 )
 def size_limit(worker: IsolatedWorker, text: Text) -> CheckResult:
     """Encoding a message of more than LIMIT bytes raises FrameTooLarge instead of returning a frame."""
-    size, call = len(text.unit.encode()) * text.times, _format_call(text)
+    size = len(text.unit.encode()) * text.times
+    call = _format_call(text)
     outcome = worker.ask(text.unit * text.times, timeout=CALL_TIMEOUT)
     steps = [call, f"the message has {size:,} bytes, LIMIT is {LIMIT:,}", format_outcome(outcome, _format_size)]
     if raised(outcome, FrameTooLarge):

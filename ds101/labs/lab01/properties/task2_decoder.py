@@ -266,7 +266,8 @@ def _check_rejection(
     worker: IsolatedWorker, case: OversizedHeader | InvalidPayload, invalid: bytes, error: type[Exception], problem: str
 ) -> CheckResult:
     """Check that `feed` raises `error` for the invalid bytes. It may do so as soon as it has seen enough of them."""
-    valid, rest = list(map(frame, case.before)), _split(invalid, case.step)
+    valid = list(map(frame, case.before))
+    rest = _split(invalid, case.step)
     # One call cannot both return a message and raise an error, so a decoder may postpone the error to the next call.
     may_postpone = case.joined and bool(valid) and len(rest) == 1
     if case.joined and valid:
@@ -474,7 +475,8 @@ def _cpu_time(worker: IsolatedWorker, case: Load, size: int, good_enough: float)
 
     The number of passes is chosen here, not in the worker, because the grader measures the worker from outside.
     """
-    stream, shortest = case.stream(size), MIN_TICKS * cpu_clock_tick()
+    stream = case.stream(size)
+    shortest = MIN_TICKS * cpu_clock_tick()
     pieces, sent = stream.pieces, stream.sent
     passes, measurements, fastest = 1, 0, inf
     while measurements < REPEATS and fastest > good_enough:
@@ -484,7 +486,8 @@ def _cpu_time(worker: IsolatedWorker, case: Load, size: int, good_enough: float)
                 if seconds < shortest and passes < MAX_PASSES:
                     passes = min(MAX_PASSES, ceil(1.2 * passes * shortest / max(seconds, cpu_clock_tick())))
                 else:
-                    measurements, fastest = measurements + 1, min(fastest, seconds / passes)
+                    measurements = measurements + 1
+                    fastest = min(fastest, seconds / passes)
             case _:
                 return _failure(case, outcome)
     return fastest

@@ -133,7 +133,8 @@ def complete_reply(client: Client, case: Conversation) -> CheckResult:
         received = bytes(peer.received)
     if next_step := unwritten(outcome):
         return to_do(next_step)
-    expected, sent = list(map(case.reply_to, case.messages)), b"".join(map(frame, case.messages))
+    expected = list(map(case.reply_to, case.messages))
+    sent = b"".join(map(frame, case.messages))
     steps = [
         *([f"a proxy forwards at most {counted(case.slice, 'byte')} at a time"] if case.slice else []),
         f"your client sends {', '.join(map(format_value, case.messages))}: {format_bytes(sent)}",
@@ -219,7 +220,8 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
     """exchange raises Truncated if the connection closes before the complete reply has arrived. If the connection is
     reset, it may raise the socket's OSError instead.
     """
-    reply, ending = frame(REPLY), "resets" if case.resets else "closes"
+    reply = frame(REPLY)
+    ending = "resets" if case.resets else "closes"
 
     def disconnect(peer: Peer, connection: socket.socket) -> None:
         peer.read_frame(connection)

@@ -295,7 +295,8 @@ def _check_silent_client(server: Server, case: IdleClient, scale: int) -> CheckR
 
 def _check_blocked_echo(server: Server, case: IdleClient, timeouts: float, scale: int) -> CheckResult:
     """Check that the server has stopped serving a client that did not read for this many timeouts."""
-    timeout, data = SHORT_TIMEOUT * scale, frame("x" * LARGE_MESSAGE)
+    timeout = SHORT_TIMEOUT * scale
+    data = frame("x" * LARGE_MESSAGE)
     steps = [f"serve(listener, timeout={timeout:g}) is running", f"a client {case.kind}"]
     with server.started(timeout) as (process, address), RawClient(address, SMALL_BUFFER) as client:
         client.send(data)
@@ -324,7 +325,8 @@ def _check_slow_client(server: Server, scale: int) -> CheckResult:
                 time.sleep(pause * scale)
                 sending = time.perf_counter()
                 client.send(piece)
-                longest_pause, previous = max(longest_pause, time.perf_counter() - previous), sending
+                longest_pause = max(longest_pause, time.perf_counter() - previous)
+                previous = sending
                 steps.append(f"after {pause * scale:g} s, it sends {len(piece)} more bytes")
             if client.receive(len(HELLO)) == HELLO:
                 return holds(steps=[*steps, "it gets its echo"])

@@ -97,7 +97,9 @@ class ClientModel:
     def _send(self, reader: _Reader, current: _Call, message: Event) -> None:
         if message.type == "Cancel" and current.outcome:
             return
-        name, number, sent = message.body["client"], message.body["number"], f"{message.src} sent"
+        name = message.body["client"]
+        number = message.body["number"]
+        sent = f"{message.src} sent"
         if self._names.setdefault(message.src, name) != name or list(self._names.values()).count(name) > 1:
             self._report(
                 RuleGroup.AT_MOST_ONCE,

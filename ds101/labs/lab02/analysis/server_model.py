@@ -152,7 +152,8 @@ class ServerModel:
             )
 
     def _check_refusal(self, message: Event | None, refusal: Event) -> None:
-        number, sent = refusal.body["incarnation"], f"The server sent {format_message(refusal)}"
+        number = refusal.body["incarnation"]
+        sent = f"The server sent {format_message(refusal)}"
         if self.incarnation is None and number <= self._highest_incarnation:
             problem = f"an earlier incarnation had the number {self._highest_incarnation}"
             self._report(

@@ -97,7 +97,9 @@ def _heard(gap: Gap) -> str:
 
 def check_completeness(run: Run, *, adaptive: bool) -> CheckResult:
     """Check that a silent peer is suspected in time, and for as long as it stays silent."""
-    line, initial, exercised = Timeline(run), run.settings["TIMEOUT"], False
+    line = Timeline(run)
+    initial = run.settings["TIMEOUT"]
+    exercised = False
     in_time = BOUNDED_TIMEOUT if adaptive else SUSPECTED_IN_TIME
     for gap in _gaps(line):
         if gap.trusted_at is not None:
@@ -105,7 +107,8 @@ def check_completeness(run: Run, *, adaptive: bool) -> CheckResult:
             return line.failure(STAYS_SUSPECTED, text, gap.trusted_at - 2 * line.period, gap.trusted_at)
         limit = initial + adaptive * MAX_SILENCES * gap.longest + REACTION_ROUNDS * line.period
         for span in line.up[gap.node]:
-            deadline, end = max(gap.begin, span.begin) + limit + line.margin, min(gap.end, span.end)
+            deadline = max(gap.begin, span.begin) + limit + line.margin
+            end = min(gap.end, span.end)
             if deadline < end and line.first(gap.node, gap.peer, False, deadline, deadline) is not None:
                 text = f"{_heard(gap)}. After {limit:.2f} s of silence, it still trusted {gap.peer}."
                 text += f" The longest earlier silence was {gap.longest:.2f} s." if adaptive else ""
@@ -187,7 +190,9 @@ def false_suspicion(line: Timeline) -> CheckResult | None:
         if event.kind in (*STARTS, "deliver", "fire"):
             handling[event.node] = event
         elif (verdict := verdict_of(event)) and verdict[1]:
-            node, peer, begin = event.node, verdict[0], event.at - 2 * line.period
+            node = event.node
+            peer = verdict[0]
+            begin = event.at - 2 * line.period
             _, is_hearsay = (news_of(handling[node]) or {}).get(peer, (0, False))
             # A node that has only just restarted cannot have finished a probe that began before its restart.
             starts = [at for at, _ in line.verdicts[node, node] if begin < at <= event.at]
@@ -214,7 +219,8 @@ def excess_messages(line: Timeline) -> CheckResult | None:
     first_fault = min(spans[0].end for spans in line.up.values())
     first_fault = min([first_fault, *(span.begin for _, span in line.links.values())])
     for end, limit in ((first_fault, CALM_MESSAGES), (line.end, CALM_MESSAGES + MESSAGES_PER_HELPER * helpers)):
-        rounds = len(line.nodes) * end / line.period + sum(span.begin <= end for up in line.up.values() for span in up)
+        starts = sum(span.begin <= end for up in line.up.values() for span in up)
+        rounds = len(line.nodes) * end / line.period + starts
         if (average := sum(send.at < end for send in line.sends) / rounds) > limit:
             text = f"Until {end:.2f} s, each node sent {average:.1f} messages per round, but the limit is {limit}."
             return line.failure(FEW_MESSAGES, text, 0.0, min(end, 2 * line.period))

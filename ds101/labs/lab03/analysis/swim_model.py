@@ -49,7 +49,9 @@ class ProbeModel:
     """The probes of a simulated run. Each public method yields the violations of some rules."""
 
     def __init__(self, line: Timeline, *, has_news: bool = False) -> None:
-        self._line, self._has_news, self._slack = line, has_news, SLACK * line.period
+        self._line = line
+        self._has_news = has_news
+        self._slack = SLACK * line.period
         self._lives: list[Life] = []
         self._began: dict[str | None, Seconds] = {}  # When the origin sent the message that led to each event.
         for handler in () if line.is_real else line.handlers:
@@ -125,10 +127,8 @@ class ProbeModel:
         line = self._line
         needed = min(line.run.settings["HELPERS"], len(line.nodes) - 2)
         for probe in self._undisturbed():
-            due, fields = (
-                probe.ping.at + line.period / 3,
-                {"target": probe.ping.dst, "number": probe.ping.body["number"]},
-            )
+            due = probe.ping.at + line.period / 3
+            fields = {"target": probe.ping.dst, "number": probe.ping.body["number"]}
             for request in probe.requests:
                 if request.dst in (probe.ping.src, probe.ping.dst) or dict(request.body) != fields:
                     yield self._failure(
@@ -160,18 +160,21 @@ class ProbeModel:
         requests: set[str | None] = set()
         for cause, *effects in () if self._line.is_real else self._line.handlers:
             node, received = cause.node, cause.type if cause.kind == "deliver" else ""
-            origin, number = cause.body.get("origin", cause.src), cause.body.get("number", 0)
+            origin = cause.body.get("origin", cause.src)
+            number = cause.body.get("number", 0)
             expected, is_required = None, True
             if cause.kind in STARTS:
                 relayed[node] = set()
             elif received == "Ping":
                 expected = "Ack", cause.src, origin, number
             elif received == "PingRequest":
-                expected, is_required = ("Ping", cause.body["target"], origin, number), cause.cause not in requests
+                expected = ("Ping", cause.body["target"], origin, number)
+                is_required = cause.cause not in requests
                 requests.add(cause.cause)  # A helper may ignore a second copy.
                 relayed[node] |= {(cause.body["target"], origin, number)} if is_required else set()
             elif received == "Ack" and origin != node:
-                expected, is_required = ("Ack", origin, origin, number), (cause.src, origin, number) in relayed[node]
+                expected = ("Ack", origin, origin, number)
+                is_required = (cause.src, origin, number) in relayed[node]
                 relayed[node].discard((cause.src, origin, number))
             sent = [(e.type, e.dst, e.body.get("origin"), e.body.get("number")) for e in effects if e.kind == "send"]
             if expected and is_required and expected not in sent:

@@ -59,7 +59,9 @@ class Timeline:
     """The faults and verdicts of a run. Its queries take an interval from `begin` to `end`, in seconds."""
 
     def __init__(self, run: Run) -> None:
-        self.run, self.nodes, self.end = run, list(run.classes), run.ended_at
+        self.run = run
+        self.nodes = list(run.classes)
+        self.end = run.ended_at
         self.pairs = list(permutations(self.nodes, 2))
         self.period: Seconds = run.settings["PERIOD"]
         self.is_real = "margin" in run.settings

@@ -85,7 +85,8 @@ def check_linearizable(run: Run) -> CheckResult:
     result = monitor.result(RuleGroup.REPLY)
     if result.verdict is Verdict.BROKEN:
         return result
-    history, technique = check_history(run, result), monitor.result(RuleGroup.TECHNIQUE)
+    history = check_history(run, result)
+    technique = monitor.result(RuleGroup.TECHNIQUE)
     if technique.verdict is not Verdict.BROKEN:
         return history
     # A read that bypasses the log may be stale, which is a bug and not merely a ruled-out technique.
@@ -146,9 +147,11 @@ def check_replies(run: Run, kind: str) -> CheckResult:
     A crash inside a handler leaves several correct states, so this tracks all that fit the replies so far. Replies of
     the other type rule out nothing, because one bug would otherwise be reported as two.
     """
-    compacts, max_timeout = run.settings["MOST_ENTRIES"] < NO_COMPACTION, Timing.of(run.settings).max_timeout
+    compacts = run.settings["MOST_ENTRIES"] < NO_COMPACTION
+    max_timeout = Timing.of(run.settings).max_timeout
     replies = {(event.cause, event.dst, event.type): event.body for event in run.trace if event.kind == "send"}
-    states, result = {FollowerModel()}, inconclusive(f"n1 answered no {kind}.")
+    states = {FollowerModel()}
+    result = inconclusive(f"n1 answered no {kind}.")
     started_at, knows_leader = 0.0, False
     for event, following in pairwise([*_scripted_events(run), None]):
         if event is None or event.kind == "crash":
@@ -215,7 +218,8 @@ def _handle(state: FollowerModel, event: Event) -> tuple[FollowerModel, Body]:
     if event.type == "RequestVote":
         state, granted = state.vote(event.src, body["term"], body["last_log_index"], body["last_log_term"])
         return state, {"term": state.term, "granted": granted}
-    previous, terms = body["prev_log_index"], [entry["term"] for entry in body["entries"]]
+    previous = body["prev_log_index"]
+    terms = [entry["term"] for entry in body["entries"]]
     state, success = state.append(body["term"], body["leader_commit"], previous, body["prev_log_term"], terms)
     index = previous + len(terms) if success else len(state.log)
     return state, {"term": state.term, "success": success, "index": index}
@@ -232,7 +236,8 @@ def _successors(before: FollowerModel, event: Event) -> Iterator[FollowerModel]:
 def _fitting(before: FollowerModel, event: Event, reply: Body | None, compacts: bool) -> Iterator[FollowerModel]:
     """Yield the states that a correct follower can have after this reply."""
     after, expected = _handle(before, event)
-    is_stale, previous = event.body["term"] < before.term, event.body.get("prev_log_index", 0)
+    is_stale = event.body["term"] < before.term
+    previous = event.body.get("prev_log_index", 0)
     if reply == expected or (reply is None and (is_stale or expected.get("granted") is False)):
         yield from _successors(before, event)
     elif reply is not None and "index" in reply and {**reply, "index": expected.get("index")} == expected:
@@ -310,7 +315,8 @@ def _describe(state: FollowerModel, event: Event, reply: Body | None) -> str:
 def delayed_arrivals(run: Run) -> list[Seconds]:
     """Return the times at which messages arrived after more than one heartbeat interval."""
     sent: dict[str | None, Seconds] = {event.id: event.at for event in run.trace if event.kind == "send"}
-    limit, arrivals = Timing.of(run.settings).heartbeat, (event for event in run.trace if event.kind == "deliver")
+    limit = Timing.of(run.settings).heartbeat
+    arrivals = (event for event in run.trace if event.kind == "deliver")
     return [event.at for event in arrivals if event.at - sent.get(event.cause, event.at) > limit]
 
 
@@ -337,19 +343,22 @@ def _last_new_position(messages: list[Sent]) -> Seconds:
 
 def check_replication(run: Run, begin: Seconds, end: Seconds) -> CheckResult:
     """Check that the leader has finished replicating, or is still making progress, after a fault-free interval."""
-    monitor, heartbeat = run.analysis(Monitor), Timing.of(run.settings).heartbeat
+    monitor = run.analysis(Monitor)
+    heartbeat = Timing.of(run.settings).heartbeat
     active = [leadership for leadership in monitor.leaderships.values() if leadership.began < end <= leadership.ended]
     if not active:
         return inconclusive("No node remained the leader for long enough.")
     leadership = max(active, key=lambda leadership: leadership.term)
-    followers, matched = responsive(leadership, end - 5 * heartbeat, end), dict[str, int]()
+    followers = responsive(leadership, end - 5 * heartbeat, end)
+    matched = dict[str, int]()
     last = committed = 0
     progress_at = max(begin, leadership.began)
     for node, messages in leadership.sent.items():
         sent = [message for message in messages if message.at < end]
         progress_at = max(progress_at, _last_new_position(sent))
         for message in sent:
-            last, committed = max(last, message.end), max(committed, message.commit)
+            last = max(last, message.end)
+            committed = max(committed, message.commit)
         for reply in leadership.replies.get(node, ()):
             if reply.at < end and reply.body["success"] and reply.body["index"] > matched.get(node, 0):
                 matched[node], progress_at = reply.body["index"], max(progress_at, reply.at)
@@ -390,7 +399,8 @@ def check_availability(run: Run) -> CheckResult:
     if run.audits:
         rule = requirements.for_task(requirements.CONNECTED_MAJORITY_REPLIES, run.settings)
         return rule.applied_to(available(run))
-    attempts, size = [operation for operation in run.history if operation.client == AUDITOR], len(run.classes)
+    attempts = [operation for operation in run.history if operation.client == AUDITOR]
+    size = len(run.classes)
     if run.settings.get("scripted"):  # Here, n1 is the leader, and its followers acknowledge everything at once.
         deadline = REPLICATION_INTERVALS * Timing.of(run.settings).heartbeat
         for attempt in attempts:

@@ -197,7 +197,8 @@ class Monitor:
     def __init__(self, run: Run) -> None:
         self.leaderships: dict[tuple[str, int], Leadership] = {}
         self.log = CommittedLog()
-        self._size, self._timing = len(run.classes), Timing.of(run.settings)
+        self._size = len(run.classes)
+        self._timing = Timing.of(run.settings)
         self._nodes = {name: _Node() for name in run.classes.keys() - peers_in(run.settings)}
         self._violations = Violations[RuleGroup]()
         self._leaders: dict[int, str] = {}
@@ -227,7 +228,9 @@ class Monitor:
         self._violations.setdefault(group, broken(f"{event.node} {text}", evidence=evidence, rule=rule))
 
     def _compare_with_other_leaders(self, event: Event) -> None:
-        body, positions, term = event.body, _positions(event.body), event.body["term"]
+        body = event.body
+        positions = _positions(event.body)
+        term = event.body["term"]
         if event.node in self._nodes and (other := self._leaders.setdefault(term, event.node)) != event.node:
             self._report(
                 RuleGroup.ELECTION, requirements.ONE_LEADER, event, f"and {other} were both leaders in term {term}."
@@ -342,7 +345,9 @@ class Monitor:
             self.log.commit(Position(index, leadership.term), leadership.term)
 
     def _receive_entries(self, node: _Node, event: Event) -> None:
-        term, positions, is_snapshot = event.body["term"], _positions(event.body), event.type == "InstallSnapshot"
+        term = event.body["term"]
+        positions = _positions(event.body)
+        is_snapshot = event.type == "InstallSnapshot"
         first, is_stale, is_current = positions[0], term < node.term, term >= node.max_term
         safe = node.acknowledged[1] if term <= node.acknowledged[0] else 0  # These entries match the leader's.
         has_previous = first.at <= safe or (node.log[first.at] == first.term if first.at in node.log else None)
@@ -381,7 +386,8 @@ class Monitor:
         elif event.type == "Reply" and (error := self.log.reply_error(self._requests.get(event.dst), body["value"])):
             rule, text = error
             if event.dst in self._nodes:  # That node forwards several requests, so the monitor confuses their replies.
-                rule, text = requirements.NO_FORWARDING, f"answered a request that {event.dst} had forwarded."
+                rule = requirements.NO_FORWARDING
+                text = f"answered a request that {event.dst} had forwarded."
             group = RuleGroup.TECHNIQUE if isinstance(rule, RuledOut) else RuleGroup.REPLY
             self._report(group, rule, event, text)
         if event.type in WITH_TERM:
@@ -391,7 +397,8 @@ class Monitor:
                 node.max_term = node.term
 
     def _vote(self, node: _Node, event: Event, candidate: str, request: Body) -> None:
-        term, last = event.body["term"], Position(request["last_log_index"], request["last_log_term"])
+        term = event.body["term"]
+        last = Position(request["last_log_index"], request["last_log_term"])
         if (earlier := self._votes.get((event.node, term))) not in (None, candidate):
             self._report(
                 RuleGroup.ELECTION,
@@ -467,7 +474,9 @@ class Monitor:
         node.min_commit = max(node.min_commit, commit)
 
     def _acknowledge(self, node: _Node, delivery: _Delivery, reply: Event) -> None:
-        request, index, positions = delivery.event, reply.body["index"], _positions(delivery.event.body)
+        request = delivery.event
+        index = reply.body["index"]
+        positions = _positions(delivery.event.body)
         term, first, end = request.body["term"], positions[0], positions[-1].at
         message = f"an {request.type} from term {term} {'after' if 'entries' in request.body else 'up to'} {first}"
         is_snapshot = request.type == "InstallSnapshot"
