@@ -85,6 +85,12 @@ class Client:
         calls = self._steps if planned and not self._is_adaptive else self._calls.values()
         return {type(call.request).__name__ for call in calls if call is not None}
 
+    def may_continue_after(self, request: str) -> bool:
+        """Return whether the client may have further calls to make after a request of this type."""
+        if self._is_adaptive:
+            return request in self.request_types(planned=False)
+        return any(type(call.request).__name__ == request for call in self._steps[:-1])
+
     def call_after(self, done: Sequence[ClientOperation]) -> Call | None:
         """Return the call that follows these operations, which must be the client's complete record so far."""
         return self._validate_call(self._step(len(done), done))

@@ -38,9 +38,10 @@ class Evidence:
         completed: Whether a client received a reply.
         merged_repeats: The message types for which `View.sent` showed a predicate only one copy of a message that was
             sent more than once.
-        unanswered: The types of request that received no reply in any run.
+        unanswered: The types of request that received no reply in any run, apart from those in `one_way`.
         max_copies: The number of equal messages in flight at which timers had to wait, if the search needed that bound
             because the nodes can resend without end.
+        one_way: The types of request that received no reply, and that the model uses as one-way commands.
     """
 
     limiting_budgets: Mapping[str, int] = field(default_factory=dict)
@@ -53,6 +54,7 @@ class Evidence:
     merged_repeats: tuple[str, ...] = ()
     unanswered: tuple[str, ...] = ()
     max_copies: int | None = None
+    one_way: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         clauses = []
@@ -65,6 +67,8 @@ class Evidence:
             clauses.append(f"{_abridged(self.unused_handlers)} never ran")
         elif self.used_handlers:
             clauses.append("every handler ran")
+        if self.one_way:
+            clauses.append(f"no {join_names(self.one_way, 'or')} request completed")
         if self.missing_faults:
             clauses.append(f"no {self._missing_fault_names()} occurred")
         if self.merged_repeats:
@@ -118,6 +122,8 @@ def evidence_of(space: Space, queried_types: Collection[str | None], is_complete
     used = _used_handlers(space)
     declared = [name for name in FAULTS if space.budgets.allows(name)]
     occurred = _faults_that_occurred(space)
+    unanswered = _unanswered(space) if is_complete else ()
+    one_way = tuple(name for name in unanswered if _is_one_way(space, name))
     return Evidence(
         limiting_budgets=_limiting_budgets(space, occurred),
         used_handlers=tuple(sorted(used)),
@@ -127,8 +133,9 @@ def evidence_of(space: Space, queried_types: Collection[str | None], is_complete
         called=any(client.call(0) is not None for client in space.clients),
         completed=bool(space.activity.answered),
         merged_repeats=_merged_repeats(space, queried_types),
-        unanswered=_unanswered(space) if is_complete else (),
+        unanswered=tuple(name for name in unanswered if name not in one_way),
         max_copies=space.features.max_copies,
+        one_way=one_way,
     )
 
 
@@ -139,6 +146,13 @@ def _unanswered(space: Space) -> tuple[str, ...]:
         if unanswered := requests - space.activity.answered:
             return tuple(sorted(unanswered))
     return ()
+
+
+def _is_one_way(space: Space, request: str) -> bool:
+    """Return whether a type of request is a command whose reply neither a client nor a property could have used."""
+    if space.features.history or any(client.may_continue_after(request) for client in space.clients):
+        return False
+    return any(table.has_reacted_to(request) for table in space.tables)
 
 
 def _all_handlers(space: Space) -> set[str]:
