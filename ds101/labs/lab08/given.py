@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ds101.labs.numbered_requests import AGAIN, request_with_retries, with_number
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node
-from ds101.world import World
+
+if TYPE_CHECKING:
+    from ds101.world import World
 
 CONTROLLER = "n9"
 """The address of the controller."""
