@@ -154,7 +154,7 @@ def test_edits_to_supplied_files_are_saved_and_listed_with_their_replacements(tm
     write(root / "my_course.py", setting)
     with open_source(open_course(root), LAB) as source:
         assert source.released_cells["reflection-limit"].metadata.nbgrader.points == 5
-        assert 7 in [weights.get("work in proportion") for weights in source.weights.values()]
+        assert 7 in [weights.get("hostile lengths") for weights in source.weights.values()]
 
 
 def test_without_a_history_edits_are_found_by_comparing_with_the_installed_release(clone):
