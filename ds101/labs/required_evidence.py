@@ -65,6 +65,11 @@ def values_read_back(history: History, written: ValuesOf, returned: ValuesOf) ->
                 yield ReadBack(value, is_remote=operation.node not in writers[value])
 
 
+def has_read_back_two_values(history: History, written: ValuesOf, returned: ValuesOf) -> bool:
+    """Return whether two different values were read back. A constant reply can match one written value by chance."""
+    return len({read.value for read in values_read_back(history, written, returned)}) >= 2
+
+
 def nodes_that_stored(run: Run) -> set[str]:
     """Return the nodes that wrote to their storage. Only a simulated run records this."""
     return {node for node, site in run.crash_sites if site.follows_write}

@@ -25,7 +25,7 @@ from ds101.labs.lab14.scenarios.systems import (
     MoveStatus,
     responsible_groups,
 )
-from ds101.labs.required_evidence import nodes_that_stored, values_read_back
+from ds101.labs.required_evidence import has_read_back_two_values, nodes_that_stored
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.student_nodes import Measured
 from ds101.text import join_names
@@ -75,8 +75,7 @@ def _returned_values(operation: Operation) -> list[str | None]:
 
 
 def _has_read_two_values(run: Run) -> bool:
-    # A constant reply can match one written value by chance.
-    return len({read.value for read in values_read_back(run.history, _written_values, _returned_values)}) >= 2
+    return has_read_back_two_values(run.history, _written_values, _returned_values)
 
 
 def _shows_replication(run: Run) -> bool:

@@ -20,7 +20,7 @@ from ds101.labs.lab13.harness import NO_COMPACTION, STUDENT, FollowerModel, Timi
 from ds101.labs.lab13.scenarios.log_histories import RELAY
 from ds101.labs.lab13.scenarios.systems import AUDITOR, RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
 from ds101.labs.numbered_requests import requests_in
-from ds101.labs.required_evidence import values_read_back
+from ds101.labs.required_evidence import has_read_back_two_values
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.handler_runs import handler_runs
 from ds101.trace import Event
@@ -114,8 +114,7 @@ def _returned_values(operation: Operation) -> list[str | None]:
 
 
 def _has_read_two_values(run: Run) -> bool:
-    # A constant reply can match one written value by chance.
-    return len({read.value for read in values_read_back(run.history, _written_values, _returned_values)}) >= 2
+    return has_read_back_two_values(run.history, _written_values, _returned_values)
 
 
 def _has_replicated_a_request(run: Run) -> bool:
