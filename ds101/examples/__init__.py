@@ -31,6 +31,7 @@ Support for experiments, so that a chapter's cells need to hold only the protoco
 - sharding.py, sharding_pictures.py   key placement and hash rings (chapter 13)
 - transactions.py       isolation levels and two-phase commit (chapter 14)
 - byzantine.py          reliable broadcast with faulty nodes (chapter 15)
+- real_systems/         real etcd, Valkey and PostgreSQL servers (chapter 16)
 - box_rows.py           rows of labeled boxes, for drawing logs and blockchains
 """
 
