@@ -20,7 +20,7 @@ $(PYTEST) $(1) -m "not realtime" --numprocesses $(WORKERS)
 $(PYTEST) $(1) -m realtime
 endef
 
-.PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons wine
+.PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons wine servers
 .PHONY: compile-tests grade mutants counterexamples versions record notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
@@ -131,7 +131,7 @@ lock: install  ## upgrade the dependencies and rewrite the lock files
 	@cp requirements.lock requirements-hub.lock
 	printf '%s\n' hatchling jupyterhub nbgrader | $(LOCK) --extra student --output-file requirements-hub.lock -
 
-tools: browser sandbox proxy pythons wine  ## install the programs that test-all needs
+tools: browser sandbox proxy pythons wine servers  ## install the programs that test-all needs
 	@sh .ci/programs ip:iproute2 nc:netcat-openbsd npm:npm openssl:openssl
 
 browser: install  ## install Chromium for the browser tests
@@ -147,6 +147,10 @@ proxy: install  ## install JupyterHub's proxy into the environment, for the test
 	@[ -e $(BIN)/configurable-http-proxy ] || \
 		npm install --global --prefix $(VENV) --silent --no-audit --no-fund configurable-http-proxy@5.3.0 || \
 		echo "Skipping the test of a real hub, because its proxy could not be installed."
+
+servers:  ## install the database servers of chapter 16; Debian's packages can start system services
+	@[ "$$(uname)" != Linux ] || \
+		sh .ci/programs etcd:etcd-server valkey-server,redis-server:redis-server 'postgres,/usr/lib/postgresql/*/bin/postgres:postgresql'
 
 wine:  ## install Wine for the test on Windows CPython, which also needs micromamba
 	@! command -v micromamba >/dev/null || [ "$$(uname -sm)" != "Linux x86_64" ] || sh .ci/programs "wine:wine wine64"

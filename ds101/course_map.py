@@ -22,6 +22,10 @@ from ds101.errors import NotebookError
 
 FILE = "course/map.toml"
 NAME = re.compile(r"(lab)?\d\d-[\w-]+")
+SERVERS_TAG = "needs-servers"  # It marks a cell that starts optional database servers.
+CHAPTER_FILES = ("course/[0-9][0-9]-*.ipynb", "course/source/[0-9][0-9]-*.md")
+# The built-in chapters that came after release 1.0, when an instructor may already have used their numbers.
+LATER_CHAPTERS = ("16-real-systems",)
 
 
 @dataclass(frozen=True)
@@ -92,6 +96,8 @@ def course_map(root: Path) -> dict[str, Unit]:
     except ValueError as error:
         raise NotebookError(f"{FILE} is not valid UTF-8 TOML: {error}.") from None
     units: dict[str, Unit] = {}
+    for name in replaced_chapters(root):
+        tables.pop(name, None)
     for name, table in tables.items():
         unit = _unit(name, table)
         if unit.short in units:
@@ -101,6 +107,18 @@ def course_map(root: Path) -> dict[str, Unit]:
                 raise NotebookError(f"{FILE}: {name} requires {prerequisite!r}, which must be listed before it.")
         units[unit.short] = unit
     return units
+
+
+def chapter_names(root: Path) -> set[str]:
+    """Return the full names of the chapters that have a notebook or a text source in the course at `root`."""
+    return {path.stem for pattern in CHAPTER_FILES for path in root.glob(pattern)}
+
+
+def replaced_chapters(root: Path) -> set[str]:
+    """Return the `LATER_CHAPTERS` that a course leaves out, because it has its own chapter with the same number."""
+    # A longer name, such as 16-real-systems-Copy1, belongs to a copy of the built-in chapter.
+    taken = {name[:2] for name in chapter_names(root) if not name.startswith(LATER_CHAPTERS)}
+    return {name for name in LATER_CHAPTERS if name[:2] in taken}
 
 
 def weekend_path(units: Mapping[str, Unit]) -> list[Unit]:

@@ -26,6 +26,7 @@ from autograder.course_folder.built_in_labs import (
 from autograder.course_folder.originals import Original, originals
 from autograder.course_folder.record import is_course_folder, read_record, write_record
 from autograder.grading.course import CourseError
+from ds101.course_map import replaced_chapters
 
 
 def find_original(name: str, *, deck: bool = False) -> Original:
@@ -93,7 +94,10 @@ def outdated_copies(root: Path) -> list[str]:
     if not is_course_folder(root):
         return []
     recorded, edited, messages = read_record(root).copies, edited_labs(root), []
+    replaced = replaced_chapters(root)
     for original in originals():
+        if original.name in replaced and original.text not in recorded:
+            continue  # The instructor's chapter shares only its number with this one.
         if text := original.find_copy(root):
             if not _is_up_to_date(original, recorded) and (diffs := list(_diffs(root, original, text))):
                 verb = "has" if recorded.get(original.text) else "may have"

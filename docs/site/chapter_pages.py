@@ -31,6 +31,7 @@ SITE_TEXT = tomllib.loads((HERE / "chapter_text.toml").read_text(encoding="utf-8
 UNAVAILABLE = {
     **dict.fromkeys(("Cluster", "lookup_times", "multiprocess"), "real processes"),
     **dict.fromkeys(("LineClient", "LineServer", "Proxy", "Tap"), "real TCP connections"),
+    **dict.fromkeys(("Etcd", "Postgres", "Valkey"), "database servers"),
     "psutil": "the `psutil` package",
 }
 DEFINITIONS = (ast.Import, ast.ImportFrom, ast.ClassDef, ast.FunctionDef, ast.Assign, ast.AnnAssign)

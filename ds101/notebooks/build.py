@@ -15,14 +15,14 @@ import nbformat
 from nbformat import NotebookNode
 
 from ds101.course_map import FILE as MAP_FILE
-from ds101.course_map import course_map
+from ds101.course_map import course_map, replaced_chapters
 from ds101.debugger import Debugger, Recording
 from ds101.errors import NotebookError
 from ds101.labs.points import cell_points
 from ds101.notebooks.convert import as_text, convert
 from ds101.notebooks.navigation import TABLE_PAGES, with_course_table
 from ds101.notebooks.release import release_labs
-from ds101.notebooks.run import execute
+from ds101.notebooks.run import execute, needs_servers
 from ds101.notebooks.sources import Source, chosen, sources
 from ds101.practice import practice
 from ds101.puzzles import LEVELS, play_level
@@ -142,7 +142,8 @@ def _difference(path: Path, expected: NotebookNode) -> str:
     for number, (actual_cell, expected_cell) in enumerate(zip(built.cells, expected.cells, strict=True), start=1):
         if any(actual_cell.get(key) != expected_cell.get(key) for key in ("cell_type", "id", "source", "metadata")):
             return f"cell {number} differs"
-        if actual_cell.cell_type == "code" and actual_cell.source and actual_cell.execution_count is None:
+        should_run = actual_cell.cell_type == "code" and actual_cell.source and not needs_servers(actual_cell)
+        if should_run and actual_cell.execution_count is None:
             return f"cell {number} has not been run"
         if any(script not in scripts() for script in _scripts_in(actual_cell)):
             return f"cell {number} shows an older version of the widgets"
@@ -173,6 +174,7 @@ def _releases(root: Path, selected: list[Source]) -> dict[str, dict[str, bytes]]
 def _orphans(root: Path, all_sources: list[Source]) -> Iterator[str]:
     """Yield a message for each notebook or released lab that has no source."""
     expected = {source.notebook for source in all_sources}
+    expected |= {root / "course" / f"{name}.ipynb" for name in replaced_chapters(root)}
     # An assignment that was made in formgrader has no text source, and lacks the metadata that `convert` adds.
     handmade = {path for path in root.glob("solutions/*/*.ipynb") if b'"checks_version"' not in path.read_bytes()}
     for path in sorted([*root.glob("course/*.ipynb"), *root.glob("solutions/*/*.ipynb")]):

@@ -1,7 +1,8 @@
 """Execution of a notebook from top to bottom in a fresh kernel.
 
 A cell that raises an exception stops the build, unless it is tagged `raises-exception`. So does a cell that writes to
-standard error, because such output would cost a graded cell its points.
+standard error, because such output would cost a graded cell its points. A cell that is tagged `needs-servers` is
+skipped, so that a build does not depend on optional programs.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
 from nbformat import NotebookNode
 
+from ds101.course_map import SERVERS_TAG
 from ds101.errors import NotebookError
 from ds101.labs import own_labs
 from ds101.labs.checking import saved_counterexamples
@@ -39,8 +41,10 @@ def execute(notebook: NotebookNode, path: Path, root: Path) -> NotebookNode:
     """
     result = copy.deepcopy(notebook)
     path.parent.mkdir(parents=True, exist_ok=True)
+    selection = copy.copy(result)  # It shares its cells with the result, which therefore gets their outputs.
+    selection.cells = [cell for cell in result.cells if not needs_servers(cell)]
     client = NotebookClient(
-        result,
+        selection,
         timeout=CELL_TIMEOUT,
         kernel_name="python3",
         resources={"metadata": {"path": str(path.parent)}},
@@ -70,6 +74,11 @@ def execute(notebook: NotebookNode, path: Path, root: Path) -> NotebookNode:
     anonymize(result, root)
     make_static(result)
     return result
+
+
+def needs_servers(cell: NotebookNode) -> bool:
+    """Return whether a cell starts database servers, and therefore has no saved outputs."""
+    return SERVERS_TAG in cell.metadata.get("tags", ())
 
 
 def anonymize(notebook: NotebookNode, root: Path) -> None:

@@ -14,6 +14,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from ds101.course_map import replaced_chapters
 from ds101.errors import NotebookError
 from ds101.labs import own_labs
 
@@ -85,7 +86,9 @@ def project(start: Path | None = None) -> Path:
 
 def sources(root: Path) -> list[Source]:
     """Return all sources of the project at `root`: the chapters and then the labs, each in numerical order."""
-    return [Source(text) for glob in (CHAPTERS, LABS, OWN_LABS) for text in sorted(root.glob(glob))]
+    replaced = replaced_chapters(root)
+    texts = (text for glob in (CHAPTERS, LABS, OWN_LABS) for text in sorted(root.glob(glob)))
+    return [Source(text) for text in texts if text.stem not in replaced]
 
 
 def chosen(root: Path, names: Iterable[str]) -> list[Source]:

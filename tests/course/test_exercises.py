@@ -6,6 +6,7 @@
     failing = '^✗ Not yet'          # a pattern for the output of the next code cell, with the starter code
     passing = '^✓ Solved'           # the same, with the chapter's answer
     simulated = true                # optional: use Simulation for Cluster, so that the machine's speed is irrelevant
+    needs = ["database servers"]    # optional: the requirements of an exercise that uses real servers instead of nodes
 
     [exercises.MyBank.wrong]        # answers that the check must reject; `right` lists others that it must accept
     "forgets the reply" = { "self.send(client, reply)" = "pass" }   # edits of the chapter's answer
@@ -33,6 +34,7 @@ from typing import Any
 import pytest
 from converted_sources import converted
 from paths import ROOT
+from requirements import require
 
 COURSE = ROOT / "course"
 MARKER = "# your turn"
@@ -131,6 +133,7 @@ def edited(sources: list[str], edits: dict[str, str]) -> list[str]:
 
 def check_output(name: str, answer: str | dict[str, str] | None) -> str:
     """Run an exercise's check with an answer, with edits of the chapter's answer, or with the starter code."""
+    require(*EXPECTED[name].get("needs", ()))
     ((cells, index),) = [(cells, index) for other, cells, index in exercises() if other == name]
     skeleton, after = cells[index].source, cells[index + 1 :]
     if isinstance(answer, dict):
@@ -157,6 +160,7 @@ def test_every_exercise_has_expected_outputs_and_wrong_answers():
 
 def test_every_check_looks_for_beginners_mistakes():
     checks = {name: code_of(cells[index + 1 :])[0] for name, cells, index in exercises()}
+    del checks["CarefulClient"]  # It is not a node, and `ValkeyClient.write` diagnoses its mistakes.
     assert [name for name, check in checks.items() if f"show_mistakes({name})" not in check] == []
     output = check_output("Responder", {"self.send(sender, Pong())": "return Pong()"})
     assert output.startswith("answer returns its Pong, but a return value is not sent.")

@@ -121,6 +121,18 @@ def hub_proxy_problem() -> str:
     return "" if is_installed else "JupyterHub's proxy is not installed. To install it, run: make proxy"
 
 
+def database_servers_problem() -> str:
+    from ds101.errors import LaunchError
+    from ds101.examples.real_systems import Etcd, Postgres, Valkey
+
+    try:
+        for database in Etcd, Postgres, Valkey:
+            database()  # This finds the program without starting it.
+    except LaunchError as error:
+        return str(error)
+    return ""
+
+
 REQUIREMENTS = {
     "linux": condition(sys.platform == "linux", "Linux"),
     "posix": condition(os.name == "posix", "Linux or macOS"),
@@ -154,6 +166,7 @@ REQUIREMENTS = {
     "conda-forge": successful_command(
         "micromamba and access to conda-forge", "micromamba", "search", "--channel", "conda-forge", "python=3.13"
     ),
+    "database servers": Requirement(database_servers_problem, is_installed_in_ci=True),
     "hub proxy": Requirement(hub_proxy_problem, is_installed_in_ci=True),
     "mount namespaces": successful_command(
         "permission to create mount namespaces", "unshare", "--pid", "--fork", "--mount-proc", "true"

@@ -8,9 +8,9 @@ from pathlib import Path
 
 from autograder.grading.assignments.release_checks import lab_text_sources, misplaced_sources
 from autograder.grading.course import Course, CourseError, short_name
+from ds101.course_map import chapter_names, replaced_chapters
 from ds101.labs import own_labs
 
-CHAPTERS = ("course/[0-9][0-9]-*.ipynb", "course/source/[0-9][0-9]-*.md")
 EXAMPLES = {"chapters": '["00", "01"]', "labs": '["lab00", "lab01"]'}
 
 
@@ -61,7 +61,7 @@ def read_selection(course: Course, root: Path) -> Selection:
     labs = set(course.labs())
     replaced: set[str] = set()
     if has_library(root):
-        chapters = {path.stem for pattern in CHAPTERS for path in root.glob(pattern)}
+        chapters = chapter_names(root)
         labs |= {*lab_text_sources(root), *(name for name, _ in misplaced_sources(root))}
         # If the instructor's own lab has taken the place of a built-in one, no link may lead to the latter.
         numbers = set(map(short_name, labs))
@@ -70,7 +70,9 @@ def read_selection(course: Course, root: Path) -> Selection:
         raise CourseError("This course has no chapters. Remove c.Ds101.chapters, and select with c.Ds101.labs.")
     lists_labs = course.setting("labs", None) is not None
     withheld_labs = _withheld(course, "labs", labs) | replaced
-    return Selection(_withheld(course, "chapters", chapters), withheld_labs, lists_labs)
+    left_out = chapters & replaced_chapters(root)
+    withheld_chapters = _withheld(course, "chapters", chapters - left_out) | left_out
+    return Selection(withheld_chapters, withheld_labs, lists_labs)
 
 
 def _withheld(course: Course, setting: str, available: set[str]) -> frozenset[str]:

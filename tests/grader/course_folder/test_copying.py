@@ -13,9 +13,12 @@ from autograder.course_folder import backups, built_in_labs, originals
 from autograder.course_folder.copies import outdated_copies
 from autograder.course_folder.creation import create_course
 from autograder.course_folder.merged import merged
+from autograder.grading.assignments.selection import read_selection
 from autograder.grading.course import open_course
 from ds101.cli import app
+from ds101.course_map import course_map
 from ds101.errors import Ds101Error
+from ds101.notebooks import chosen
 
 CHAPTER, CHAPTER_NOTEBOOK = "course/source/07-the-cap-theorem.md", "course/07-the-cap-theorem.ipynb"
 LAB, LAB_NOTEBOOK = "my-labs/solutions/lab01_framing.py", "solutions/lab01-framing/lab01-framing.ipynb"
@@ -245,6 +248,19 @@ def test_a_copied_deck_takes_the_place_of_the_built_in_one(root):
     edit(root / DECK, "none", "07-proof")
     ds101("slides 7")
     assert "Our slide" in page.read_text("utf-8")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("own", ["16-ours", "16-streams"])  # These sort before and after the built-in chapter.
+def test_an_own_chapter_16_takes_the_place_of_the_built_in_one(root, own):
+    (root / "course/source").mkdir(parents=True)
+    (root / f"course/source/{own}.md").write_text("# Our title\n", encoding="utf-8")
+    (root / "my_course.py").write_text("c.Ds101.chapters = range(17)", encoding="utf-8")
+    assert outdated_copies(root) == []
+    with merged(root) as tree:
+        assert [source.name for source in chosen(tree, ["16"])] == [own]
+        assert "16" not in course_map(tree)
+        assert read_selection(open_course(root), tree).withheld_chapters == {"16-real-systems"}
 
 
 def test_a_clone_can_have_a_chapter_outside_the_map_with_a_deck_in_slides(tmp_path, monkeypatch):

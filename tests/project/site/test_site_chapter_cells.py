@@ -17,7 +17,7 @@ from ds101.browser.dependencies import names_in, plan
 from ds101.browser.restrictions import RESTRICTED
 
 CHAPTERS = {path.name[:2]: path for path in sorted(ROOT.glob("course/*.ipynb"))}
-QUICK_CHAPTERS = ("00", "01", "05")  # These have every kind of dependency. The soak test runs all chapters.
+QUICK_CHAPTERS = ("00", "01", "05", "16")  # These have every kind of dependency. The soak test runs all chapters.
 NEEDS_JUPYTER = re.compile(
     r"Run All|\bkernel\b|Jupyter|\[\*\]|toolbar|new cell|copy the cells?\b|on your (own )?computer", re.IGNORECASE
 )
