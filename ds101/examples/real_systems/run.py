@@ -19,8 +19,8 @@ from ds101.history import History, Operation
 
 NO_REPLY = "no reply"
 MAX_SIMILAR_LINES = 3
-CELL_STYLE = "text-align:left; vertical-align:top; padding:2px 8px"
-CODE_STYLE = f"{CELL_STYLE}; font-family:monospace; overflow-wrap:anywhere"
+CELL_STYLE = "text-align:left; vertical-align:baseline; padding:2px 8px"
+CODE_STYLE = f"{CELL_STYLE}; font-family:monospace; overflow-wrap:break-word"
 
 
 @dataclass(repr=False)
