@@ -87,8 +87,8 @@ def project(start: Path | None = None) -> Path:
 def sources(root: Path) -> list[Source]:
     """Return all sources of the project at `root`: the chapters and then the labs, each in numerical order."""
     replaced = replaced_chapters(root)
-    texts = (text for glob in (CHAPTERS, LABS, OWN_LABS) for text in sorted(root.glob(glob)))
-    return [Source(text) for text in texts if text.stem not in replaced]
+    paths = (path for glob in (CHAPTERS, LABS, OWN_LABS) for path in sorted(root.glob(glob)))
+    return [Source(path) for path in paths if path.stem not in replaced]
 
 
 def chosen(root: Path, names: Iterable[str]) -> list[Source]:
