@@ -14,7 +14,7 @@ import tomllib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import msgspec
 
@@ -22,7 +22,6 @@ from ds101.errors import NotebookError
 
 FILE = "course/map.toml"
 NAME = re.compile(r"(lab)?\d\d-[\w-]+")
-SERVERS_TAG = "needs-servers"  # It marks a cell that starts optional database servers.
 CHAPTER_FILES = ("course/[0-9][0-9]-*.ipynb", "course/source/[0-9][0-9]-*.md")
 # The built-in chapters that came after release 1.0, when an instructor may already have used their numbers.
 LATER_CHAPTERS = ("16-real-systems",)
@@ -119,6 +118,11 @@ def replaced_chapters(root: Path) -> set[str]:
     # A longer name, such as 16-real-systems-Copy1, belongs to a copy of the built-in chapter.
     taken = {name[:2] for name in chapter_names(root) if not name.startswith(LATER_CHAPTERS)}
     return {name for name in LATER_CHAPTERS if name[:2] in taken}
+
+
+def needs_servers(cell: Mapping[str, Any]) -> bool:
+    """Return whether a notebook cell starts database servers, and is therefore an optional part of the course."""
+    return "needs-servers" in cell.get("metadata", {}).get("tags", ())
 
 
 def weekend_path(units: Mapping[str, Unit]) -> list[Unit]:

@@ -15,14 +15,14 @@ import nbformat
 from nbformat import NotebookNode
 
 from ds101.course_map import FILE as MAP_FILE
-from ds101.course_map import course_map, replaced_chapters
+from ds101.course_map import course_map, needs_servers, replaced_chapters
 from ds101.debugger import Debugger, Recording
 from ds101.errors import NotebookError
 from ds101.labs.points import cell_points
 from ds101.notebooks.convert import as_text, convert
 from ds101.notebooks.navigation import TABLE_PAGES, with_course_table
 from ds101.notebooks.release import release_labs
-from ds101.notebooks.run import execute, needs_servers
+from ds101.notebooks.run import execute
 from ds101.notebooks.sources import Source, chosen, sources
 from ds101.practice import practice
 from ds101.puzzles import LEVELS, play_level

@@ -17,7 +17,7 @@ from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
 from nbformat import NotebookNode
 
-from ds101.course_map import SERVERS_TAG
+from ds101.course_map import needs_servers
 from ds101.errors import NotebookError
 from ds101.labs import own_labs
 from ds101.labs.checking import saved_counterexamples
@@ -74,11 +74,6 @@ def execute(notebook: NotebookNode, path: Path, root: Path) -> NotebookNode:
     anonymize(result, root)
     make_static(result)
     return result
-
-
-def needs_servers(cell: NotebookNode) -> bool:
-    """Return whether a cell starts database servers, and therefore has no saved outputs."""
-    return SERVERS_TAG in cell.metadata.get("tags", ())
 
 
 def anonymize(notebook: NotebookNode, root: Path) -> None:

@@ -9,8 +9,8 @@ from notebook_runs import check_with_nbval, execute
 from paths import ROOT
 from real_system_claims import CLAIMS
 
+from ds101.course_map import needs_servers
 from ds101.examples.real_systems import Run
-from ds101.notebooks.run import needs_servers
 from ds101.student_copy.progress import progress
 
 CHAPTER = ROOT / "course/16-real-systems.ipynb"
