@@ -14,6 +14,13 @@ from typing import Any
 MAX_VALUE_LENGTH = 32  # The maximum length of a field's value on a label.
 MAX_DEPTH = 3  # The number of nesting levels that are shown.
 MAX_ITEMS = 4  # The number of items that are shown of a list or a mapping.
+# The Python syntax for each tag of `ds101.model.untyped_values`, with items and without.
+TAGGED_COLLECTIONS = {
+    "$tuple": ("(...)", "()"),
+    "$set": ("{...}", "set()"),
+    "$frozenset": ("frozenset({...})", "frozenset()"),
+    "$dict": ("{...}", "{}"),
+}
 
 
 def duration(seconds: float) -> str:
@@ -69,6 +76,10 @@ def value_text(value: Any, max_length: int, depth: int = 1) -> str:
         return (
             "…" if depth > MAX_DEPTH else truncate(call_text(str(value["type"]), value["body"], max_length), max_length)
         )
+    if isinstance(value, Mapping) and len(value) == 1:
+        ((tag, content),) = value.items()
+        if tag in TAGGED_COLLECTIONS and isinstance(content, list | tuple):
+            return "…" if depth > MAX_DEPTH else truncate(_tagged_text(tag, content, max_length, depth), max_length)
     if isinstance(value, Mapping):
         items = [f"{key!r}: {value_text(value[key], max_length, depth + 1)}" for key in list(value)[:MAX_ITEMS]]
         return "…" if depth > MAX_DEPTH else truncate("{" + _listed(items, len(value)) + "}", max_length)
@@ -76,6 +87,21 @@ def value_text(value: Any, max_length: int, depth: int = 1) -> str:
         items = [value_text(item, max_length, depth + 1) for item in list(value)[:MAX_ITEMS]]
         return "…" if depth > MAX_DEPTH else truncate("[" + _listed(items, len(value)) + "]", max_length)
     return truncate(repr(value), max_length)
+
+
+def _tagged_text(tag: str, content: Sequence[Any], max_length: int, depth: int) -> str:
+    """Format a collection that JSON lacks, and that was therefore sent as a tag with a list.
+
+    >>> call_text("Sync", {"slot": {"$tuple": [4]}, "seen": {"$set": []}, "votes": {"$dict": [[1, {"$set": ["n2"]}]]}})
+    "Sync(slot=(4,), seen=set(), votes={1: {'n2'}})"
+    """
+    items = []
+    for item in content[:MAX_ITEMS]:
+        parts = item[:2] if tag == "$dict" and isinstance(item, list | tuple) else [item]
+        items.append(": ".join(value_text(part, max_length, depth + 1) for part in parts))
+    template, empty = TAGGED_COLLECTIONS[tag]
+    comma = "," if tag == "$tuple" and len(content) == 1 else ""
+    return template.replace("...", _listed(items, len(content)) + comma) if content else empty
 
 
 def _listed(items: Sequence[str], count: int) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from html import escape
 from itertools import groupby
 from operator import attrgetter, itemgetter
@@ -16,6 +17,9 @@ from ds101.debugger.lead import Lead
 from ds101.debugger.recording import Change, Function, Recording, Step
 from ds101.draw.changes import changed
 from ds101.event import base_name
+from ds101.model import untyped_values
+from ds101.model.codec_base import DecodeError
+from ds101.model.stable_text import stable_repr
 from ds101.text import duration, plain, truncate
 
 TITLE = "Steps to look at first"
@@ -155,7 +159,15 @@ def _sent(step: Step) -> list[str]:
 
 
 def _message(name: str, body: Mapping[str, object]) -> str:
-    return _short(f"{name}({', '.join(f'{field}={value!r}' for field, value in body.items())})")
+    fields = (f"{field}={_field_text(value)}" for field, value in body.items())
+    return _short(f"{name}({', '.join(fields)})")
+
+
+def _field_text(value: object) -> str:
+    """Return the text of a field as a Python value. A trace holds it in its JSON form."""
+    with suppress(DecodeError):  # An ordinary dict may happen to have a tag as its only key.
+        value = untyped_values.decode(value)
+    return stable_repr(value)
 
 
 def _short(text: str) -> str:
