@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import redirect_stdout, suppress
-from itertools import chain
+from itertools import chain, islice
 from math import inf
 
+from ds101.checks.wrong_reply import rejected_reply
 from ds101.debugger.conditions import compared_names
 from ds101.debugger.facts import Profiler, StepProfile
 from ds101.debugger.lead import Lead
 from ds101.debugger.ranking import Spectrum, Suspect
 from ds101.debugger.recording import Recording, Step
+from ds101.debugger.stalls import last_changes
 from ds101.text import counted
 from ds101.trace import Trace
 from ds101.world.type_labels import Labels
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
 ComparisonRun = Callable[[], tuple[Trace, bool]]  # Performs a run, and returns its trace and whether it failed.
+Candidate = tuple[Step, str]  # A step, and the reason to look at it.
 RunSources = Sequence[Iterator[ComparisonRun]]
 
 LABELS = "ABC"
@@ -26,6 +29,8 @@ SECONDS = 3.5  # The CPU time for recording and comparing runs, which leaves tim
 ENOUGH_PASSING_RUNS = 30
 RAISED = "This step raised the exception."
 REJECTED = "This step sent the message that ended the run."
+WRONG_REPLY = "This step sent the reply that the check rejected."
+STUCK = "This is one of the last changes that concern the stuck request or its data."
 LATEST = "This is one of the last steps. No passing run was found to compare this run with."
 LAST = "This is the last step of your code before the failure."
 EARLIER = "This is an earlier step of your code. Comparing runs found no evidence that it is wrong."
@@ -38,6 +43,8 @@ def find_leads(
     deadline: float,
     until: float = inf,
     labels: Labels | None = None,
+    evidence: object = None,
+    stuck_names: Sequence[str] = (),
 ) -> tuple[Lead, ...]:
     """Return up to three steps to look at first, the most suspicious one first.
 
@@ -48,23 +55,43 @@ def find_leads(
         deadline: The value of `time.process_time` at which to stop comparing runs.
         until: The time of the violation, if the run continues after it. A later step cannot be its cause.
         labels: The words that the reasons use for a lab's internal messages and timers.
+        evidence: The check's evidence. If it identifies a wrong reply, the step that sent it is always a lead.
+        stuck_names: The text by which a request that never got a reply, or its data, can be recognized.
     """
     steps = {step.event.id: step for step in recording.steps if step.lines and step.event.at <= until}
     profiler = Profiler(compared_names(recording.sources), deadline, labels or {})
     # The deadline is checked only between steps, so a handler that is stuck gets as little time as possible.
     with redirect_stdout(io.StringIO()), handler_timeout(MIN_HANDLER_TIMEOUT):
         spectrum = _compare(recording, steps, similar, others, profiler)
-    leads: dict[object, Lead] = {}
-    for step, reason in chain(_causes_of_error(recording), _ranked(steps, spectrum)):
-        kind = (step.event.type, frozenset(step.lines))  # A second step that runs the same lines adds little.
-        if kind not in leads:
-            leads[kind] = Lead(LABELS[len(leads)], step, reason)
-        if len(leads) == len(LABELS):
-            break
-    return tuple(leads.values())
+    changes = _distinct((step, STUCK) for step in last_changes(list(steps.values()), stuck_names))
+    if spectrum is not None and spectrum.passing_runs:
+        changes = islice(changes, len(LABELS) - 1)  # The cause may lie elsewhere, as in an election that never ends.
+    candidates = _distinct(chain(_causes_of_error(recording), changes, _ranked(steps, spectrum)))
+    chosen = list(islice(candidates, len(LABELS)))
+    reply = rejected_reply(recording.trace, evidence)
+    if reply is not None and reply.cause in steps:
+        chosen = _with_sender(chosen, steps[reply.cause])
+    return tuple(Lead(label, step, reason) for label, (step, reason) in zip(LABELS, chosen, strict=False))
 
 
-def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[tuple[Step, str]]:
+def _distinct(candidates: Iterable[Candidate]) -> Iterator[Candidate]:
+    """Skip each step that runs the same lines as an earlier candidate, because it adds little."""
+    kinds = set()
+    for step, reason in candidates:
+        kind = (step.event.type, frozenset(step.lines))
+        if kind not in kinds:
+            kinds.add(kind)
+            yield step, reason
+
+
+def _with_sender(chosen: list[Candidate], sender: Step) -> list[Candidate]:
+    """Include the step that sent a wrong reply. It does not move up, because it often only reveals an earlier bug."""
+    if all(step is not sender for step, _ in chosen):
+        return [*chosen[: len(LABELS) - 1], (sender, WRONG_REPLY)]
+    return [(step, f"{WRONG_REPLY} {reason}" if step is sender else reason) for step, reason in chosen]
+
+
+def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[Candidate]:
     """Yield the suspects and then the latest steps. A step without evidence gets a label that claims none."""
     latest = list(steps.values())[::-1]
     if spectrum is None or not spectrum.passing_runs:
@@ -80,7 +107,7 @@ def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[tu
     yield from ((step, position_of(step)) for step in latest)
 
 
-def _causes_of_error(recording: Recording) -> Iterator[tuple[Step, str]]:
+def _causes_of_error(recording: Recording) -> Iterator[Candidate]:
     """Yield the step that raised an exception, or whose message a harness node rejected."""
     failed = {event.cause for event in recording.trace if event.kind == "error"}
     rejected = {event.cause for event in recording.trace if event.id in failed and event.kind == "deliver"}

@@ -175,7 +175,9 @@ class Counterexample:
         recording = record(self._rerun)
         if not self:
             return Debugger(recording)
-        leads = find_leads(recording, [self._other_seeds()], [], process_time() + SECONDS)
+        leads = find_leads(
+            recording, [self._other_seeds()], [], process_time() + SECONDS, evidence=self.answer.evidence
+        )
         return Debugger(recording, leads, headline=self.answer.headline or self.answer.title)
 
     def _other_seeds(self) -> Iterator[Callable[[], tuple[Trace, bool]]]:

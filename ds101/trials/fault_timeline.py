@@ -46,6 +46,17 @@ class Span:
         return self.begin <= end and begin <= self.end
 
 
+@dataclass
+class Stall(Span):
+    """The part of a run in which a request got stuck.
+
+    Attributes:
+        names: The text by which the request or its data can be recognized in messages and state, such as `shard=1`.
+    """
+
+    names: tuple[str, ...] = ()
+
+
 class FaultTimeline:
     """The faults of a run, with queries about any time interval from `begin` to `end`.
 

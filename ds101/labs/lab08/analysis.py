@@ -146,6 +146,7 @@ def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:
                 return broken(
                     f"{first.node} answered {request} with {first.reply}, "
                     f"but {attempt.node} answered a retry with {attempt.reply}.",
+                    evidence=attempt,
                     rule=SAME_REPLY,
                 )
     if not any(isinstance(attempt.reply, Balances) for attempt in attempts):

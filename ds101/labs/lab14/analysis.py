@@ -23,6 +23,7 @@ from ds101.labs.lab14.scenarios.systems import (
     MOVED_SHARD,
     WINDOW,
     MoveStatus,
+    administrator_of,
     responsible_groups,
 )
 from ds101.labs.required_evidence import has_read_back_two_values, nodes_that_stored
@@ -31,7 +32,7 @@ from ds101.labs.stages.student_nodes import Measured
 from ds101.text import join_names
 from ds101.trials import Run, available
 from ds101.trials.adversary.availability import SHOWN_SECONDS
-from ds101.trials.fault_timeline import Span
+from ds101.trials.fault_timeline import Stall
 from ds101.trials.run import Audit
 from ds101.units import Seconds
 from ds101.verdict import Verdict
@@ -172,6 +173,7 @@ def _check_repeated_replies(history: History) -> CheckResult:
         if attempt.reply.value != first.reply.value:
             return broken(
                 f"{request!r} got {first.reply!r} through {first.node}, and {attempt.reply!r} through {attempt.node}.",
+                evidence=attempt,
                 rule=SAME_REPLY,
             )
     return holds()
@@ -314,7 +316,7 @@ def check_availability(run: Run) -> CheckResult:
     return broken(
         f"From {last.began:.3f} s on, there were no faults. A client sent {last.request!r} to each node in turn, and "
         f"was still waiting {DEADLINE:.0f} s later.",
-        evidence=Span(0.0, last.began + SHOWN_SECONDS),
+        evidence=_stall(last.request, last.began + SHOWN_SECONDS),
         rule=REPLIES_AFTER_FAULTS,
     )
 
@@ -330,10 +332,19 @@ def _check_audit(run: Run, audit: Audit) -> CheckResult:
         connected = set(groups[group]) & set(audit.nodes)
         if 2 * len(connected) <= len(groups[group]):
             return inconclusive("The request needed a group that had no majority.")
+    result = replace(result, evidence=_stall(audit.unanswered, result.evidence.end))
     if len(groups) == 1:
         return result
     reason = f"Shard {shard_of(audit.unanswered)} needed no group other than {join_names(needed)}."
     return replace(result, headline=f"{result.headline} {reason}")
+
+
+def _stall(request: Get | Put | CompareAndSet | Move, end: Seconds) -> Stall:
+    """Describe a stuck request by its client, its key and its shard, which has an administrator of its own."""
+    shard = shard_of(request)
+    keys = () if isinstance(request, Move) else (request.key,)
+    strings = (request.client, administrator_of(shard), *keys)
+    return Stall(0.0, end, names=(*map(repr, strings), f"shard={shard}"))
 
 
 def _groups_needed(run: Run, audit: Audit) -> list[str]:

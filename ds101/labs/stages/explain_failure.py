@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 
 from ds101.checks.result import CheckResult, holds
+from ds101.checks.wrong_reply import rejected_reply
 from ds101.draw import picture_of
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property
@@ -120,6 +121,10 @@ def explain_run(
     shows only the nodes that took part. `classes` has the class of each node, which decides whose names are shown.
     """
     result = replace(result, note=result.note or ignored_note(trace))
+    reply = rejected_reply(trace, result.evidence)
+    if reply is not None and reply.cause in trace.step_numbers:
+        sender = f"{reply.node} sent the rejected reply in step {trace.step_numbers[reply.cause]}."
+        result = replace(result, headline=f"{result.headline} {sender}")
     trace = relevant_part(prop, result, trace)
     trace = trace if len(trace) < FLOOD_EVENTS else trace.with_events(trace[:FLOOD_EVENTS_SHOWN])
     trace = as_student_sees(trace, prop.lab, classes)

@@ -20,16 +20,17 @@ from ds101.labs.stages.pinned_steps import steps_with_leads, steps_with_notes
 from ds101.labs.stages.replay import Replay, parse_replay
 from ds101.labs.stages.student_view import labels_for, recording_as_student_sees
 from ds101.trace import Trace
-from ds101.trials.fault_timeline import Span
+from ds101.trials.fault_timeline import Span, Stall
 from ds101.verdict import Verdict
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
-RECORDING_SHARE = 0.5  # The share of the time that recording may take. A longer run would be too slow to display.
+RECORDING_SHARE = 0.5  # The share of the time that recording a short run may take.
+SHORT_RUN_STEPS = 100  # A longer run gets more time in proportion, so that its length never costs it its leads.
 DISPLAY_COST = 2.0  # Displaying a run takes up to this many times as long as recording it.
 DISPLAY_SECONDS = 1.0  # If displaying it will take longer than this, the comparison runs get less time.
 REAL_PROCESSES = "this run used real processes, and cannot be repeated step by step"
 FLOOD = "this run has too much traffic to be recorded step by step"
-TOO_LONG = "this run takes too long to be recorded step by step"
+TOO_LONG = "the steps of this run are too slow to be recorded"
 TRACED = "another debugger or a coverage tool is active"
 DIFFERENT = (
     "your code behaved differently when this run was repeated. "
@@ -93,13 +94,17 @@ def _no_leads(reason: str) -> str:
 def _debugger_with_leads(replay: Replay, parts: Parts, result: CheckResult) -> Debugger:
     began = process_time()
     replay = _abbreviated(replay)
-    recording = _recording_of_failure(replay, result, began + RECORDING_SHARE * analysis.SECONDS)
+    assert result.trace is not None
+    length = max(1, len(result.trace.whole.step_numbers) / SHORT_RUN_STEPS)
+    recording = _recording_of_failure(replay, result, began + length * RECORDING_SHARE * analysis.SECONDS)
     classes = replay.classes()
     labels = labels_for(replay.prop.lab, classes)
     recording = recording_as_student_sees(recording, labels, classes)
     deadline = began + analysis.SECONDS - max(0.0, DISPLAY_COST * (process_time() - began) - DISPLAY_SECONDS)
     until = result.evidence.end if isinstance(result.evidence, Span) and recording.trace.timed else inf
-    leads = analysis.find_leads(recording, similar_runs(replay), other_runs(replay, parts), deadline, until, labels)
+    stuck_names = result.evidence.names if isinstance(result.evidence, Stall) else ()
+    similar, others = similar_runs(replay), other_runs(replay, parts)
+    leads = analysis.find_leads(recording, similar, others, deadline, until, labels, result.evidence, stuck_names)
     return Debugger(recording, leads, headline=result.headline)
 
 
