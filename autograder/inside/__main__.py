@@ -162,6 +162,7 @@ def main(fd: int, lab: str, *flags: str) -> None:
     """Serve connections on the listener with this file descriptor."""
     solutions = pickle.loads(sys.stdin.buffer.read())
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)  # Standard input is a file, so data written to it would persist.
+    gc.set_threshold(GC_THRESHOLD)  # This comes before the imports, which create many objects but little garbage.
     import_for(lab)
     if "node" not in flags or "checks" in flags:
         importlib.import_module("ds101.labs.isolated_call")  # `run_function` needs it.
@@ -169,7 +170,6 @@ def main(fd: int, lab: str, *flags: str) -> None:
         importlib.import_module("ds101.labs.specification").find_lab(lab)
         importlib.import_module("encodings.idna")  # Otherwise, each process imports it when it first opens a socket.
     gc.freeze()
-    gc.set_threshold(GC_THRESHOLD)
     listener = socket.socket(fileno=fd)
     server = ForkServer(
         listener, solutions, own_namespace="alone" in flags, node="node" in flags, checks="checks" in flags

@@ -29,6 +29,9 @@ The reply should have been Ticket(number=2).
 
 `check` and `ds101 check` run the ladder before the graded checks. Grading, `judge` and replays never run it.
 
+A sandbox that loads a lab also defines its ladders. ladder.py and example.py therefore import the stages and the
+simulation only when a step runs. Otherwise, the sandboxes of a lab without nodes would take twice as long to start.
+
 - ladder.py    `Ladder` and its steps, and running one step
 - example.py   `Example`, with which a step talks to the solution, and the scripted `Peer`
 - stubs.py     letting an example continue past a handler that has not been written yet

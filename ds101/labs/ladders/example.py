@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, fields
-from typing import Any, Generic, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
 from ds101.errors import Crash, Ds101Error, Timeout, Unreachable
 from ds101.labs.ladders.stubs import tolerating_stubs
 from ds101.labs.specification import Parts
-from ds101.labs.stages.extra_messages import as_type
-from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.model.crashes import crash_of
 from ds101.model.messages import Message, decode_body
 from ds101.model.node import Node, on
-from ds101.simulation.simulation import Simulation, engine_of
 from ds101.text import duration, join_names, truncate
 from ds101.trace import Trace, base_name
 from ds101.units import Seconds
-from ds101.world.client import PendingCall
+
+if TYPE_CHECKING:  # The package's docstring explains the late imports.
+    from ds101.simulation.simulation import Simulation
+    from ds101.world.client import PendingCall
 
 M = TypeVar("M", bound=Message)
 NodesOf = Callable[[Parts], Mapping[str, type[Node]]]  # Builds the named nodes from the student's parts.
@@ -99,6 +99,9 @@ class Example:
         return self._simulate(nodes or self._nodes, seed)
 
     def _simulate(self, nodes: NodesOf | None, seed: int) -> Simulation:
+        from ds101.labs.stages.harness_nodes import nodes_for
+        from ds101.simulation.simulation import Simulation
+
         if nodes is None:
             raise ValueError("This ladder has no nodes to simulate. Pass nodes= to Ladder.")
         classes: Any = nodes_for(_Cast(nodes), self.parts)
@@ -173,6 +176,8 @@ class Example:
 
     def send(self, sender: str, receiver: str, message: Message, *, wait: Seconds = ROUND_TRIP) -> list[Any]:
         """Send a message on behalf of a `Peer`, wait, and return the messages that the receiver has sent back."""
+        from ds101.simulation.simulation import engine_of
+
         world = self.world
         engine = engine_of(world)
         line = f"{sender} → {receiver}: {shown(message)}"
@@ -191,6 +196,8 @@ class Example:
         return self._sent(0, kind, sender, receiver, since)
 
     def _sent(self, start: int, kind: type[M], sender: str, receiver: str, since: Seconds = 0.0) -> list[Sent[M]]:
+        from ds101.simulation.simulation import engine_of
+
         types = engine_of(self.world).types
         messages = []
         for event in self.world.trace.events[start:]:
@@ -256,6 +263,8 @@ def shown(value: object) -> str:
 
 
 def _matches(reply: Message | None, option: Allowed) -> bool:
+    from ds101.labs.stages.extra_messages import as_type
+
     if isinstance(option, type):
         return isinstance(reply, option)
     if reply is None or option is None:

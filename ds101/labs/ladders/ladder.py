@@ -9,13 +9,10 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive, to_do
 from ds101.errors import Crash, CrashKind, HandlerTimeout, Mistake, NodeError
-from ds101.labs.any_design import accepting_any_design
 from ds101.labs.formatting import with_crash
 from ds101.labs.ladders.example import Example, NodesOf, StepFailedError
 from ds101.labs.ladders.stubs import stub_reached
 from ds101.labs.specification import Parts
-from ds101.labs.stages.crash_results import HANDLER_RETURNS, explain_crash
-from ds101.labs.stages.discard_output import discard_output
 from ds101.model.crashes import crash_in, crash_of
 from ds101.world.watchdog import handler_timeout
 
@@ -41,6 +38,10 @@ class Step:
 
     def run(self, parts: Parts) -> CheckResult:
         """Play the example. A failure has its lines as `steps`, and a result that is to do names the stub."""
+        # The package's docstring explains the late imports.
+        from ds101.labs.any_design import accepting_any_design
+        from ds101.labs.stages.discard_output import discard_output
+
         example = Example(_GivenParts(parts), self.nodes)
         try:
             with discard_output(), accepting_any_design(), handler_timeout(STUCK_AFTER):
@@ -104,6 +105,8 @@ def _unwritten(stub: str, example: Example, error: Exception) -> CheckResult:
 
 def _result_of(error: Exception) -> CheckResult:
     """Return the result of a step that this exception has ended."""
+    from ds101.labs.stages.crash_results import explain_crash
+
     match error:
         case _MissingPartError():
             return to_do(str(error))
@@ -123,6 +126,8 @@ def _result_of(error: Exception) -> CheckResult:
 
 def _raised(crash: Crash) -> CheckResult:
     """Return the result for an exception in code that is not a node."""
+    from ds101.labs.stages.crash_results import HANDLER_RETURNS
+
     if crash.kind is CrashKind.NOT_YET:
         return to_do(crash.subject)
     if crash.kind is CrashKind.STUCK:

@@ -43,3 +43,10 @@ def test_a_sandbox_preloads_what_solutions_need_and_little_else(lab: str) -> Non
 def test_the_jobs_that_a_worker_receives_as_settings_do_not_import_the_harness() -> None:
     _, later = modules_for("lab07", base64.b64encode(pickle.dumps(JOBS)).decode())
     assert later == []
+
+
+def test_loading_a_lab_without_nodes_imports_neither_the_stages_nor_the_simulation() -> None:
+    code = "import sys, ds101.labs.lab01.lab; print(*sys.modules)"
+    modules = subprocess.check_output([sys.executable, "-c", code], cwd=ROOT, text=True).split()
+    assert "ds101.labs.stages" not in modules
+    assert "ds101.simulation" not in modules
