@@ -288,7 +288,8 @@ time.sleep(1)
 
 
 HIDDEN = {
-    "a memory file": "import os; os.memfd_create('x')",
+    # conda's Python has no `os.memfd_create`, so calling that would fail even outside a sandbox.
+    "a memory file": "import ctypes; assert ctypes.CDLL(None).memfd_create(b'x', 0) >= 0",
     "a shared anonymous mapping": "import mmap; mmap.mmap(-1, 100)",
     "System V": "import ctypes; assert ctypes.CDLL(None).shmget(0, 100, 0o1600) >= 0",
     "a mapping of zeros": "import mmap; f = open('/dev/zero', 'r+b'); print(f.read(2)); mmap.mmap(f.fileno(), 100)",
