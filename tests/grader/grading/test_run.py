@@ -4,6 +4,7 @@ import csv
 import errno
 import io
 import re
+import sys
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -387,7 +388,8 @@ def test_an_unanswered_prompt_explains_how_to_skip_it(
     assert "To run without a prompt, add --yes." in capsys.readouterr().err
 
 
-def test_a_missing_database_driver_is_reported_with_the_install_command(course: Course) -> None:
+def test_a_missing_database_driver_is_reported_with_the_install_command(course: Course, monkeypatch) -> None:
+    monkeypatch.setitem(sys.modules, "pg8000", None)  # It is installed for chapter 16.
     submit(course, "ada")
     course.config.CourseDirectory.db_url = "postgresql+pg8000://teacher:secret@127.0.0.1/ds101"
     with pytest.raises(
