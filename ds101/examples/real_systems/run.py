@@ -147,4 +147,4 @@ class Run:
             else:
                 rows.append(f'<td colspan="3" style="{CELL_STYLE}"><i>{escape(line.text)}</i></td>')
         body = "".join(f"<tr>{row}</tr>" for row in rows)
-        return f'<p><b>{escape(self.label)}</b></p><table style="margin-left:0; table-layout:auto">{body}</table>'
+        return f'<p><b>{escape(self.label)}</b></p><table style="margin-left:0">{body}</table>'
