@@ -11,14 +11,13 @@ import ctypes
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-if sys.platform == "linux":
+with suppress(ModuleNotFoundError):  # Windows has no such module, but it must be able to load the recordings.
     import fcntl
 
 PREFIX = "ds101-real-systems-"
