@@ -17,6 +17,7 @@ uses library code that solves a task. Record saves the scores in the gradebook.
 - bundle_folders.py recognizes a student bundle, whatever its name
 - jobs.py           the values that the grading phases exchange: jobs, results and grades
 - grading/          the prepare and record phases, and all reports; no student code runs here
+- dask_tls.py       a workaround for broken TLS connections, which each process of a Dask cluster loads
 - execute.py        the execute phase, a pure function of a job; judge_process.py runs it in a subprocess
 - notebooks/        parsing, truncating and sanitizing untrusted notebooks
 - sandbox/          running a student's program, kernel or node in isolation

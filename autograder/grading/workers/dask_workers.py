@@ -20,6 +20,7 @@ import dask
 from distributed import Client, Future, KilledWorker, Security
 
 import ds101
+from autograder import dask_tls
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.package_files import own_specifications
 from autograder.grading.submissions.prepare import Prepared
@@ -237,6 +238,7 @@ def _check_installations(client: Any) -> None:
 def _connect(scheduler: str) -> Iterator[Any]:
     if _needs_tls(scheduler):
         _check_certificates()
+        dask_tls.dask_setup()
     try:
         client = _Client(scheduler, set_as_default=False, timeout=SCHEDULER_TIMEOUT)
     except Exception as error:  # A bad address or TLS setting can raise almost any type.
