@@ -14,7 +14,7 @@ from contextlib import suppress
 
 def dask_setup(_server: object = None) -> None:
     """Clear OpenSSL's error queue whenever this process closes a TLS socket, as Dask does right after any failure."""
-    ssl.SSLSocket.close = _close  # type: ignore[method-assign]
+    ssl.SSLSocket.close = _close  # type: ignore[method-assign, assignment]
 
 
 def _close(self: socket.socket) -> None:
