@@ -326,6 +326,12 @@ MUTANTS = [
         design="alternative_2",
     ),
     mutant(
+        "blocking socket: a send waits beyond the deadline, although the selector reported the socket as writable",
+        {"    connection.setblocking(False)\n": ""},
+        "a deadline is a deadline",
+        design="alternative_1",
+    ),
+    mutant(
         "checks the deadline after selecting: the last wait can last beyond the deadline",
         {"selector.select(max(0.0, end - time.monotonic()))": "selector.select(timeout)"},
         "a deadline is a deadline",

@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
+from math import inf
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
@@ -49,6 +50,8 @@ def retry_with_longer_timeouts(attempt: Callable[[int], CheckResult], rule: Requ
         result = attempt(scale)
         if result.verdict is not Verdict.INCONCLUSIVE:
             return result
+    if result.headline == BUSY:
+        return result
     return broken_unless_busy(result.headline, list(result.steps), rule)
 
 
@@ -56,6 +59,7 @@ def retry_with_longer_timeouts(attempt: Callable[[int], CheckResult], rule: Requ
 
 READ_SIZE = 1 << 16
 SMALL_BUFFER = 1 << 14  # A socket buffer of this many bytes fills up quickly.
+TINY_BUFFER = 1 << 12  # Even one call of `send` can overflow a buffer of this many bytes.
 LARGE_MESSAGE = LIMIT // 4  # A message of this many bytes does not fit into small buffers.
 AMPLE_TIMEOUT = 60.0  # In seconds, for test cases that are not about timing.
 MAX_RECEIVED = 64 << 20  # A peer stops reading after this many bytes, which is far more than any test case needs.
@@ -82,6 +86,8 @@ class Peer:
         self.script = script
         self.received = bytearray()
         self.accepted_at = 0.0  # The value of `time.perf_counter()` when the latest client connected.
+        self.resumed_at = inf  # When the script's first pause ended, if the script records that.
+        self.progressed_at = inf  # When the script had read or sent the bytes that follow that pause.
         self.stopped = threading.Event()
         self.listener = socket.create_server(("127.0.0.1", 0))
         set_buffers(self.listener, buffer)

@@ -328,8 +328,8 @@ ANSWERS_LATE = "answers late"
 
 
 def slow_peers(_: Random, __: int) -> Iterator[SlowPeer]:
-    """Yield peers that make a little progress just before the deadline, which must not extend it."""
-    yield from map(SlowPeer, ("stops replying", "dripping", "stops reading", "reads late", ANSWERS_LATE))
+    """Yield peers that make a little progress just before the deadline, which must not extend it, or none at all."""
+    yield from map(SlowPeer, ("stops replying", "dripping", "stops reading", "reads late", "deaf", ANSWERS_LATE))
 
 
 @dataclass(frozen=True, slots=True)

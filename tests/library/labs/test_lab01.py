@@ -69,6 +69,23 @@ def test_always_missing_a_deadline_is_a_failure_unless_the_machine_is_slow_too(
     assert (result.verdict, result.rule) == (verdict, ON_TIME if in_time else None)
 
 
+@pytest.mark.slow
+def test_a_peer_that_reads_only_after_the_deadline_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    script, *details = task3_exchange.SCRIPTS["reads late"]
+    stalled = (lambda pause, *arguments: script(pause + 60, *arguments), *details)
+    monkeypatch.setitem(task3_exchange.SCRIPTS, "reads late", stalled)
+    monkeypatch.setattr(task3_exchange, "MAX_TIMEOUT", 2 * task3_exchange.TIMEOUT_WITHOUT_REPLY)
+    _, _, exchange, _ = mutant_named("lab01", "deadline starts after sending").parts()
+    with task3_exchange._start_client(exchange, False) as client:
+        result = task3_exchange._check_expiry(client, "reads late", task3_exchange.TIMEOUT_WITHOUT_REPLY)
+    assert result.verdict is Verdict.INCONCLUSIVE
+
+
+def test_a_machine_that_was_busy_in_the_last_attempt_causes_no_failure() -> None:
+    busy = inconclusive(harness.BUSY)
+    assert harness.retry_with_longer_timeouts(lambda _: busy, ON_TIME) == busy
+
+
 @pytest.mark.parametrize(
     ("outcome", "rule"),
     [

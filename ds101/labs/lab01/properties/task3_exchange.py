@@ -12,12 +12,14 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive, to_do
 from ds101.labs.formatting import format_bytes, format_outcome, format_value, with_exception
-from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned, TimedOut
+from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned, TimedOut, machine_meets_deadline
 from ds101.labs.lab01.given import Address, PartialSocket, Replacements, Truncated, replaced, set_buffers
 from ds101.labs.lab01.harness import (
+    BUSY,
     LARGE_MESSAGE,
     SMALL_BUFFER,
     STALL_TIMEOUT,
+    TINY_BUFFER,
     Peer,
     ample_timeout,
     broken_unless_busy,
@@ -247,6 +249,7 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
 # Task 3: the timeout of `exchange` covers the whole call.
 
 TIMEOUT_WITHOUT_REPLY, TIMEOUT_WITH_REPLY = 0.3, 0.6  # seconds
+MAX_TIMEOUT = 16 * TIMEOUT_WITHOUT_REPLY
 LARGE = "x" * LARGE_MESSAGE
 
 ENDS_IN_TIME = Requirement(
@@ -268,7 +271,9 @@ USES_FULL_TIMEOUT = Requirement(
 
 def _read(size: int, pause: float, peer: Peer, connection: socket.socket) -> None:
     peer.stopped.wait(pause)
+    peer.resumed_at = time.perf_counter()
     peer.read(connection, size)
+    peer.progressed_at = time.perf_counter()
     peer.stopped.wait()
 
 
@@ -278,6 +283,7 @@ def _send_slowly(pieces: list[bytes], pause: float, peer: Peer, connection: sock
         if peer.stopped.wait(pause):
             return
         connection.sendall(piece)
+        peer.progressed_at = min(peer.progressed_at, time.perf_counter())
     peer.stopped.wait()
 
 
@@ -289,17 +295,17 @@ def _echo_late(pause: float, peer: Peer, connection: socket.socket) -> None:
 
 
 # Each kind of peer has a script, a pause as a fraction of the timeout, the client's message, and a description.
-# "silent" and "deaf" occur only in replay lines from earlier releases.
+# "silent" occurs only in replay lines from earlier releases.
 SCRIPTS = {
     "stops replying": (partial(_send_slowly, [HELLO[:5]]), 0.8, "hi", "sends part of its reply after {} s, then stops"),
     "dripping": (partial(_send_slowly, [b"\0", b"\0", *[b"\1"] * 200]), 0.2, "hi", "replies with one byte every {} s"),
     "stops reading": (
         partial(_read, LARGE_MESSAGE // 4),
-        0.8,
+        0.7,
         LARGE,
         "reads part of the message after {} s, then stops",
     ),
-    "reads late": (partial(_read, LARGE_MESSAGE + 4), 0.8, LARGE, "reads the message after {} s and never replies"),
+    "reads late": (partial(_read, LARGE_MESSAGE + 4), 0.7, LARGE, "reads the message after {} s and never replies"),
     "silent": (partial(_send_slowly, []), 0.0, "hi", "reads the message and never replies"),
     "deaf": (partial(_read, 0), 0.0, LARGE, "never reads"),
 }
@@ -329,10 +335,12 @@ def end_to_end_timeout(client: Client, case: SlowPeer) -> CheckResult:
 def _check_expiry(client: Client, kind: str, timeout: float) -> CheckResult:
     """Check that an exchange without a complete reply ends when its timeout expires."""
     script, fraction, message, description = SCRIPTS[kind]
+    # With tiny buffers, a blocking `send` waits even though the socket was writable. They would slow down a reader.
+    buffer = TINY_BUFFER if kind == "deaf" else SMALL_BUFFER
     client.start_worker()
     begin = time.perf_counter()
-    with Peer(partial(script, fraction * timeout), buffer=SMALL_BUFFER) as peer:
-        outcome = client.exchange_one(peer.address, message, timeout=timeout, buffer=SMALL_BUFFER)
+    with Peer(partial(script, fraction * timeout), buffer=buffer) as peer:
+        outcome = client.exchange_one(peer.address, message, timeout=timeout, buffer=buffer)
         end = time.perf_counter()
     if next_step := unwritten(outcome):
         return to_do(next_step)
@@ -352,7 +360,20 @@ def _check_expiry(client: Client, kind: str, timeout: float) -> CheckResult:
         return broken(f"{premise} gave up after {end - begin:.2g} s.", steps, rule=USES_FULL_TIMEOUT)
     if end - peer.accepted_at > 1.5 * timeout:
         return inconclusive(f"{premise} raised TimeoutError only after {end - peer.accepted_at:.2g} s.", steps)
-    return holds(steps=steps)
+    if not fraction or peer.progressed_at < begin + timeout:
+        return holds(steps=steps)
+
+    # The peer's progress came too late, so even a client that restarts its timeout would have given up on time.
+    if timeout < MAX_TIMEOUT:
+        return _check_expiry(client, kind, 2 * timeout)
+    return _holds_unless_busy(steps, is_peer_punctual=peer.resumed_at < begin + (fraction + 0.1) * timeout)
+
+
+def _holds_unless_busy(steps: list[str], *, is_peer_punctual: bool) -> CheckResult:
+    """Accept a client that sends too slowly for any timeout, such as byte by byte, unless the machine is the cause."""
+    if is_peer_punctual and machine_meets_deadline(STALL_TIMEOUT):
+        return holds(steps=steps)
+    return inconclusive(BUSY, steps)
 
 
 def _check_late_replies(client: Client, timeout: float) -> CheckResult:
