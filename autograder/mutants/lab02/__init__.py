@@ -359,6 +359,16 @@ MUTANTS = [
         design="alternative_2",
     ),
     mutant(
+        "cancel readdressed: after a late refusal of an earlier operation, the Cancel names the new incarnation",
+        {"Cancel(self.id, self.number, self.meant_for)": "Cancel(self.id, self.number, self.incarnation)"},
+        VOLATILE_FAILURE,
+    ),
+    mutant(
+        "request readdressed: after a late refusal of an earlier operation, the retries name the new incarnation",
+        {"self.card, self.meant_for))": "self.card, self.incarnation))"},
+        VOLATILE_AT_MOST_ONCE,
+    ),
+    mutant(
         "last tries readdressed: a client with a single timer sends its Cancel to the latest incarnation",
         {
             "Cancel(self.id, operation.number, operation.incarnation)": (

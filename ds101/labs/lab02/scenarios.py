@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from random import Random
+from typing import Any
 
 from ds101.history import Call
 from ds101.labs.lab02.given import RETRY, SERVER, Cancel, Cancelled, Charge, Read, Refused, Reply, Request
@@ -19,6 +20,7 @@ from ds101.trials.planning import NAMES
 from ds101.trials.reductions import requests_of, with_requests
 from ds101.trials.scales import log_int, log_uniform, similar_strings
 from ds101.trials.system import Operation, node_names
+from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY
 
 AUDITOR = "inspector"  # The client that reads every card at the end.
@@ -32,6 +34,11 @@ CONFUSING_CARDS = (*NAMES, "c1", "n2", "charges", "answers", "incarnation")
 
 SIMILAR_CARDS_CHANCE = 0.8  # The cards resemble each other. Otherwise, they come from `CONFUSING_CARDS`.
 SHARED_START_CHANCE = 0.8  # A client begins with the trial's usual first number, so that the clients' numbers collide.
+
+# The rounds of `late_messages`:
+ROUND = MIN_DEADLINE + RETRY / 2  # seconds
+RESTART_CHANCE = 0.5  # The server restarts during a round.
+STALE_CHANCE = 0.3  # The link also redelivers old messages, throughout the trial.
 
 
 def _restarts(random: Random, _: Sequence[str], window: faults.Window) -> Iterator[FaultEvent]:
@@ -236,6 +243,48 @@ def long_service(random: Random) -> System:
         fixed_workload={"zoe": [_charge("n3", "zoe"), _charge("n3", "zoe", 1.0, after=0.5)]},
         fixed_faults=list(begin_and_end(0.4, 1.9, "drop", "Request", "n3", SERVER, 1000)),
     )
+
+
+def _round_faults(random: Random, reader: str, begin: float) -> Iterator[tuple[float, float, str, tuple[Any, ...]]]:
+    """Yield the beginning, the end, the action and the arguments of each fault in one round of `late_messages`."""
+    end = begin + ROUND
+    if random.random() < RESTART_CHANCE:
+        crash = begin + random.choice((0, 0, random.uniform(0, MIN_DEADLINE)))
+        yield crash, crash + RETRY / 10, "crash", (SERVER,)
+
+    direction = random.choice(((SERVER, reader), (SERVER, reader), (reader, SERVER)))
+    link = (*direction, ("one_way", True))
+    match random.choices(("late", "only cancels", "lost", "reliable"), weights=(3, 3, 1, 1))[0]:
+        case "late":
+            # The retries are lost. If they were delayed too, the next round's messages would wait behind them.
+            delay = round(ROUND + random.uniform(0, 0.8) * MIN_DEADLINE, 6)
+            yield begin, begin + RETRY, "one link", (*link, ("delay", delay))
+            yield begin + RETRY, end, "one link", (*link, ("loss", 1.0))
+        case "only cancels":
+            yield begin, end, "drop", ("Request", reader, SERVER, 1000)
+        case "lost":
+            yield begin, end, "one link", (*link, ("loss", 1.0))
+
+
+def late_messages(random: Random) -> System:
+    """Rounds of one charge each, whose messages are often lost or arrive in the next round, while the server restarts.
+
+    With independent faults, an operation has usually ended by the time that an answer to an earlier one arrives.
+    """
+    system = passengers(random, 1)
+    (reader,) = reader_names(1)
+    card = system.audit[AUDITOR][0].request.card
+    rounds = random.randint(4, 12)
+    calls: list[Call] = []
+    events: list[FaultEvent] = []
+    for number in range(rounds):
+        at = round(number * ROUND + RETRY / 4, 6)
+        calls.append(TimedCall(reader, Charge(card, MIN_DEADLINE), MIN_DEADLINE + TIMEOUT, at=at))
+        for begin, end, verb, arguments in _round_faults(random, reader, number * ROUND):
+            events += begin_and_end(round(begin, 6), round(end, 6), verb, *arguments, number=len(events))
+    if random.random() < STALE_CHANCE:
+        events += begin_and_end(0.0, rounds * ROUND, "stale", SERVER, reader, ("stale", 1.0), number=len(events))
+    return replace(system, operations=(), faults=(), crashable=(), fixed_workload={"ada": calls}, fixed_faults=events)
 
 
 def for_processes(system: System) -> System:

@@ -120,4 +120,11 @@ VOLATILE_ALONE = SimulationStage(
     display_name="simulated faults, server only",
     shrinking=READER_SHRINKING,
 )
-*VOLATILE_SIMULATIONS, VOLATILE_PROCESSES = _with_client("VolatileServer", 170)
+LATE_MESSAGES = SimulationStage(
+    "Client and VolatileServer, late messages",
+    _with_readers("VolatileServer"),
+    TrialGenerator(scenarios.late_messages, 50),
+    display_name="simulation, late messages",
+    shrinking=READER_SHRINKING,
+)
+*VOLATILE_SIMULATIONS, VOLATILE_PROCESSES = (LATE_MESSAGES, *_with_client("VolatileServer", 170))
