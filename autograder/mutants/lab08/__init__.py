@@ -120,6 +120,23 @@ MUTANTS = [
         LINEARIZABILITY,
     ),
     mutant(
+        "departed destination: an unacknowledged shard goes to a third server once its destination owns nothing",
+        {
+            "            if place == self.id and owner != self.id:\n": (
+                "            if content and place not in configuration.owners and self.id not in (place, owner):\n"
+                "                self.keep(number, version, owner, content)\n"
+                "            if place == self.id and owner != self.id:\n"
+            )
+        },
+        LINEARIZABILITY,
+    ),
+    mutant(
+        "old copy kept: after a shard has returned, its unacknowledged copy is resent with the new version",
+        {"self.sent.pop(shard, None)": "pass"},
+        COMPLETION,
+        design="alternative_2",
+    ),
+    mutant(
         "redirected retransmission: an unacknowledged shard is resent to its owner in the latest configuration",
         {
             SET_LATEST: f"{SET_LATEST}        self.owners = configuration.owners\n",

@@ -53,7 +53,6 @@ EQUIVALENT = {  # The keys are the names of the solutions.
         "ShardServer.compare: without `self.send(server, InstallShard(int(shard), self.moves[shard], content))`": LATER,
         "ShardServer.compare: `InstallShard(int(shard), type(self.moves[shard])(), content)` for "
         "`InstallShard(int(shard), self.moves[shard], content)`": LATER,
-        "ShardServer.install: without `self.sent.pop(shard, None)`": COPY,
         "ShardServer.forget: without `self.save()`": AGAIN,
         "Bank.serve: `1` for `0`": NUMBERS,
         "Bank.serve: `2` for `1`": NUMBERS,

@@ -396,6 +396,7 @@ LOSSY_AND_STALE = link_fault(lambda random, _: {"stale": 1.0, "loss": random.cho
 
 CONTROLLER_LINKS_CHANCE = 0.3  # In a store with two servers, the controller's links are unreliable, too.
 CROWD_CHANCE = 0.08  # Dozens of additional clients fill a deduplication table.
+LOST_CONFIRMATION_CHANCE = 0.75  # A stalled migration has reached its destination, which cannot confirm that.
 
 
 def settings_for(servers: int, shards: int, interval: float, balance: int) -> Settings:
@@ -563,6 +564,38 @@ def interruptions(random: Random, *, transactions: bool) -> System:
         faults=[kind.among(*workload.servers) for kind in kinds],
         max_faults=0,
         max_outage=260,
+    )
+
+
+def stalled_migrations(random: Random, *, transactions: bool) -> System:
+    """Shards that keep moving among three servers, while one server's messages to or from others are lost.
+
+    The controller remains reachable, so the configuration changes again while a migration is unconfirmed. With only
+    two servers, the shard could not be assigned to one that has no part in that migration.
+    """
+    settings = _draw_settings(random, servers=3, SHARDS=random.choice((1, 1, 2)))
+    workload = Workload(random, settings, transactions=transactions)
+    system = _store(random, workload)
+    calls: list[Call] = []
+    for step in range(random.randint(4, 6)):
+        owner = workload.servers[step % len(workload.servers)]
+        calls += workload.spread(workload.shards, [owner])
+        first, *others = workload.update(Turn(OPERATOR, owner, step, ()))
+        calls += [replace(first, after=round(random.uniform(1, 3) * system.unit, 6)), *others]
+
+    destination, third = (server for server in workload.servers if server != FIRST)
+    # If the third server stays connected, a shard can return through it before its departure has been confirmed.
+    cut_off = random.choice(([FIRST], [FIRST, third]))
+    sides = ([destination], cut_off) if random.random() < LOST_CONFIRMATION_CHANCE else (cut_off, [destination])
+    end = round(random.uniform(12, 20) * system.unit, 6)
+    return replace(
+        system,
+        operations=[workload.update, workload.read, workload.repeat],
+        max_operations=4,
+        faults=[CRASH.among(*workload.servers), STALE_MESSAGES],
+        max_outage=4,
+        fixed_workload={**system.fixed_workload, OPERATOR: [replace(call, timeout=system.unit) for call in calls]},
+        fixed_faults=list(begin_and_end(0.0, end, "one-way partition", *sides)),
     )
 
 

@@ -57,6 +57,7 @@ MIGRATION_STAGES = (
     _server.simulation(
         "interrupted exchanges", _interruptions(16, transactions=False), aim=analysis.INTERRUPTED_EXCHANGE
     ),
+    _server.simulation("stalled migrations", _updates(scenarios.stalled_migrations, 32)),
     _server.processes(FullTrials(partial(scenarios.for_processes, transactions=False))),
 )
 
