@@ -161,6 +161,11 @@ MUTANTS = [
         ACROSS_VIEWS,
     ),
     mutant(
+        "leftover keys: the backup keeps the keys that the primary does not have",
+        {"self.data = dict(data)": "self.data = {**self.data, **data}"},
+        DEDUPLICATION,
+    ),
+    mutant(
         "merged values: a backup that receives the whole state every time keeps its own outdated values",
         {
             RESET_VERSION: f"        self.outdated = dict(self.values)\n{RESET_VERSION}",

@@ -243,6 +243,37 @@ def late_requests(random: Random, backups: str) -> System:
     return replace(system, operations=(), fixed_workload=workload, fixed_faults=faults, audit={AUDITOR: audit})
 
 
+def unfinished_writes(random: Random) -> System:
+    """Writes that only one server can execute, because a partition lasts through several quick changes of view.
+
+    A server then often becomes the backup while it holds a write that its primary lacks. Most writes are the first to
+    their keys, because a state transfer would otherwise overwrite the difference even if it kept some old state.
+    """
+    ahead = random.choice(("primary", "backup", "backup"))  # Designs differ in which server executes a write first.
+    # A backup's place must go to a spare, because a primary without a backup would finish the writes by itself.
+    system = _store(random, "always", 2 if ahead == "primary" else 3)
+    primary, *others = system.names[2:]
+    keys = [f"key{number}" for number in range(random.randint(2, 4))]
+    begin = 3 * PERIOD  # Both servers know the first view by now.
+
+    workload: dict[str, list[Call]] = {"ada": [Call(GATEWAY, Perform("append", keys[0], "[9]"), ATTEMPTS * PERIOD)]}
+    for number, key in enumerate(keys[1:], start=1):
+        at = round(begin + random.uniform(0, PERIOD), 6)
+        write = Perform(random.choice(("append", "append", "append", "put")), key, f"[{number}]")
+        calls = [TimedCall(GATEWAY, write, PERIOD, at=at), Call(GATEWAY, Perform("get", key), PERIOD)]
+        workload[f"c{number}"] = calls[: random.randint(1, 2)]  # A client that goes on to read abandons its write.
+
+    end = begin + 2 * PERIOD
+    workload["operator"] = []
+    for role in [ahead] + ["backup"] * random.choice((1, 1, 1, 2, 3)):
+        workload["operator"].append(TimedCall(VIEW_SERVICE, Suspect(role), PERIOD / 10, at=round(end, 6)))
+        end += random.uniform(2, 5) * PERIOD
+    sides = ([primary, GATEWAY], others) if ahead == "primary" else (others, [primary])
+    faults = list(begin_and_end(begin, round(end, 6), "one-way partition", *sides))
+    audit = _audit(random, "always", keys)
+    return replace(system, operations=(), fixed_workload=workload, fixed_faults=faults, audit={AUDITOR: audit})
+
+
 def for_processes(random: Random, backups: str) -> System:
     """About a second of real time, in which the first primary is killed if it has a backup."""
     servers = {"never": 1, "first": 2, "always": 3}[backups]

@@ -14,6 +14,7 @@ from ds101.labs.lab09.scenarios import (
     late_requests,
     repeated_values,
     single_server,
+    unfinished_writes,
     view_changes,
 )
 from ds101.labs.stages.builder import StageBuilder
@@ -65,5 +66,6 @@ RECOVERY_STAGES = (
     _recovering.simulation(
         "late requests", TrialGenerator(partial(late_requests, backups="always"), 36), aim=OVERTAKEN_WRITE
     ),
+    _recovering.simulation("unfinished writes", TrialGenerator(unfinished_writes, 36)),
     _recovering.processes(FullTrials(partial(for_processes, backups="always"))),
 )
