@@ -366,10 +366,13 @@ check("lab10", ConsistentStore, seed=seed, size=size)
 # that this `Get` returned. Those values must disappear if any such `Put` was acknowledged. If none was, the checks
 # accept either outcome for them, even if a later write replaces the unacknowledged one.
 #
-# A client may send the `Get` and the `Put` to different nodes. Every write has a different value, and a `Get` may
-# return only values that clients have written to that key. The checks use simulations with injected faults, and real
-# processes. They do not check how often you send anti-entropy messages, or whether a reply that meets the deadline was
-# immediate.
+# Two writes may have the same value. They are still separate writes, so a context that covers only one of them does not
+# replace the other. If both are siblings, a `Get` may list their value once or twice. The checks look for obsolete
+# siblings only among the values that were written once.
+#
+# A client may send the `Get` and the `Put` to different nodes. A `Get` may return only values that clients have written
+# to that key. The checks use simulations with injected faults, and real processes. They do not check how often you send
+# anti-entropy messages, or whether a reply that meets the deadline was immediate.
 #
 # You may change the message and the timer.
 #

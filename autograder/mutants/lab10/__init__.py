@@ -313,6 +313,14 @@ AVAILABLE = [
         NO_OBSOLETE_SIBLINGS,
     ),
     mutant(
+        "equal value skipped: a write gets no dot if a sibling that it does not replace has the same value",
+        {
+            "        self.learn(request.key, {**unread": "        if request.value not in unread.values():\n"
+            "            self.learn(request.key, {**unread"
+        },
+        NO_LOST_WRITES,
+    ),
+    mutant(
         "guesses the values: every read returns the values that the checks are likely to write",
         {SIBLINGS: 'Siblings(["", "0", "x", "y", "z"], dict(seen))', SAVE_STATE: "        pass"},
         AVAILABILITY,
@@ -364,3 +372,10 @@ IN_OTHER_DESIGNS = [
 ]
 
 MUTANTS = [*CONSISTENT, *AVAILABLE, *IN_OTHER_DESIGNS]
+
+CORRECT = [
+    mutant(
+        "equal siblings listed once: a read returns each value once, however many writes have it",
+        {SIBLINGS: "Siblings(sorted(set(siblings.values())), dict(seen))"},
+    ),
+]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import combinations
@@ -113,18 +113,27 @@ def final_reads(run: Run) -> dict[str, list[Operation]]:
     return dict(reads)
 
 
-def replacements(history: History) -> dict[tuple[str, str], list[Operation]]:
+def write_counts(history: History) -> Counter[tuple[str, str]]:
+    """Count the writes of each key and value, whether or not they were acknowledged."""
+    puts = [operation.request for operation in history if isinstance(operation.request, Put)]
+    return Counter((put.key, put.value) for put in puts)
+
+
+def replacements(history: History, since: float = -inf) -> dict[tuple[str, str], list[Operation]]:
     """Map each key and value to the writes that carried the context of a read that returned the value.
 
     Contexts are only compared for equality, because their format is up to the student. A context also covers the values
     that its siblings had replaced, but each of those already has an entry for the write that replaced it.
+
+    Reads that ended before `since` are left out. They cannot cover a write that began then, even of an equal value.
     """
     last_read: dict[tuple[str, str], Siblings] = {}  # By client and key.
     writes = defaultdict[tuple[str, str], list[Operation]](list)
     for operation in history:
         request = operation.request
         if isinstance(request, Get) and isinstance(operation.reply, Siblings):
-            last_read[operation.client, request.key] = operation.reply
+            if operation.ended is None or operation.ended >= since:
+                last_read[operation.client, request.key] = operation.reply
         elif isinstance(request, Put) and operation.outcome != "fail":
             read = last_read.get((operation.client, request.key))
             for value in read.values if read is not None and read.context == request.context else ():

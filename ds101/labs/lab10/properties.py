@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
@@ -12,7 +13,7 @@ from ds101.checks.registers import Register
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.explorer import View
 from ds101.history import History, Operation
-from ds101.labs.lab10.analysis import Connectivity, final_reads, replacements, requests, returned_values
+from ds101.labs.lab10.analysis import Connectivity, final_reads, replacements, requests, returned_values, write_counts
 from ds101.labs.lab10.given import Done, Put, Read, Refused, Stored, Value, Write
 from ds101.labs.lab10.scenarios import MAX_DELAY
 from ds101.labs.lab10.stages import (
@@ -249,10 +250,11 @@ def convergence(run: Run) -> CheckResult:
     each of them once.
     """
     reads_by_key = final_reads(run)
-    for reads in reads_by_key.values():
+    written = write_counts(run.history)
+    for key, reads in reads_by_key.items():
         for read in reads:
-            if len(set(read.reply.values)) < len(read.reply.values):
-                return _broken_at(read, DISTINCT_SIBLINGS, f"{_describe(read)}, which lists a value more than once.")
+            if any(count > max(1, written[key, value]) for value, count in Counter(read.reply.values).items()):
+                return _broken_at(read, DISTINCT_SIBLINGS, f"{_describe(read)}, which lists a write more than once.")
             if set(read.reply.values) != set(reads[0].reply.values):
                 return _broken_at(
                     read, SAME_SIBLINGS, f"{_describe(reads[0])}, but {read.node} returned {sorted(read.reply.values)}."
@@ -277,16 +279,17 @@ def no_lost_writes(run: Run) -> CheckResult:
     unless the context of another write covers it.
     """
     reads = final_reads(run)
-    replaced = replacements(run.history)
     is_exercised = False
     for write in run.history:
         put = write.request
-        if isinstance(put, Put) and isinstance(write.reply, Stored) and (put.key, put.value) not in replaced:
+        is_acknowledged = isinstance(put, Put) and isinstance(write.reply, Stored)
+        if is_acknowledged and (put.key, put.value) not in replacements(run.history, since=write.began):
             for read in reads.get(put.key, ()):
                 is_exercised = True
                 if put.value not in read.reply.values:
-                    stored = f"{write.node} acknowledged {put.value!r}, and no client replaced that value"
-                    return _broken_at(read, KEEPS_WRITES, f"{stored}, but {_describe(read)}.")
+                    stored = f"{write.node} acknowledged {put.value!r}, which was written at {write.began:.2f} s"
+                    headline = f"{stored}. No client replaced that write, but {_describe(read)}."
+                    return _broken_at(read, KEEPS_WRITES, headline)
     return check_returned_values(run.history, is_exercised, NO_FINAL_READ)
 
 
@@ -307,7 +310,10 @@ def no_obsolete_siblings(run: Run) -> CheckResult:
     by the context of an acknowledged write.
     """
     reads, is_exercised = final_reads(run), False
+    written = write_counts(run.history)
     for (key, value), writes in replacements(run.history).items():
+        if written[key, value] > 1:  # A reply does not show which of these writes its context covers.
+            continue
         write = next((write for write in writes if isinstance(write.reply, Stored)), None)
         for read in reads.get(key, ()):
             is_exercised |= write is not None

@@ -309,6 +309,27 @@ def shopping_lists(random: Random, n: int = 0, max_keys: int = 3) -> System:
     )
 
 
+def repeated_items(random: Random) -> System:
+    """Clients that write a value again, after they have read it and before or after they replace it.
+
+    Each turn has its own values, because any later read of an equal value could excuse the loss of a write.
+    """
+    system = shopping_lists(random, 3, max_keys=1)
+    key = system.audit[AUDITOR][0].request.key
+
+    def write_twice(turn: Turn) -> list[Put | Get | Call]:
+        value = _value(random, f"{turn.number}.0")
+        again = Put(key, value, random.choice(({}, {}, AS_READ)))
+        replacement = Put(key, _value(random, f"{turn.number}.1"), AS_READ)
+        calls: list[Put | Get | Call] = [Put(key, value, {}), Get(key)]
+        for put in random.choice(((again, replacement), (again, replacement), (replacement, again))):
+            node = random.choice((turn.node, *system.names))
+            calls.append(Call(node, put, after=random.choice((0, 2 * PERIOD))))
+        return calls
+
+    return replace(system, operations=[write_twice], max_operations=random.randint(1, 3), max_faults=1, max_outage=4)
+
+
 def long_outage_trials(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials with three nodes, one key, and a partition or a crash that lasts for up to 300 periods.
 

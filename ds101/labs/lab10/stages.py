@@ -62,5 +62,6 @@ _available = _builder(AVAILABLE)
 AVAILABLE_STAGES = (
     _available.simulation("faults", TrialGenerator(scenarios.shopping_lists, 85, crash_share=0.3)),
     _available.simulation("long outages", scenarios.long_outage_trials),
+    _available.simulation("repeated values", TrialGenerator(scenarios.repeated_items, 24, crash_share=0.0)),
     _available.processes(FullTrials(lambda random: scenarios.for_processes(scenarios.shopping_lists(random, 5)))),
 )

@@ -133,6 +133,15 @@ def test_a_chain_of_replacements_is_followed_one_link_at_a_time():
     ) == {"milk": ["oat milk"], "oat milk": ["soy milk"]}
 
 
+def test_a_read_cannot_cover_an_equal_value_that_is_written_after_it():
+    history = History([
+        operation("ada", 1, Get("x"), Siblings(["milk"], {"n1": 1})),
+        operation("ada", 3, Put("x", "tea", {"n1": 1}), Stored()),
+    ])  # fmt: skip
+    assert ("x", "milk") in replacements(history, since=1.2)
+    assert not replacements(history, since=2)
+
+
 def test_a_write_in_a_workload_uses_the_context_of_its_clients_last_read_of_the_key():
     exchanges = [(Get("x"), Siblings(["a"], {"n1": 1})), (Get("y"), Siblings([], {})), (Get("x"), None)]
     assert Put("x", "b", AS_READ).informed(exchanges) == Put("x", "b", {"n1": 1})
