@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import takewhile
+from itertools import islice, takewhile
 
 from ds101.checks.result import CheckResult
 from ds101.shrink import shrink_sequence
@@ -106,7 +106,10 @@ class Shrinker:
     def remove_in_bulk(self) -> None:
         """Remove nodes and whole clients, then faults and calls by delta debugging, and then reduce the values."""
         self._repeat(lambda trial: reductions.with_fewer_nodes(trial, self._rules.min_nodes))
-        self._repeat(reductions.without_one_group)
+        if self.trial.script is None:
+            self._repeat(reductions.without_one_group)
+        else:
+            self._sweep(reductions.without_one_group)
         start = self.trial
         parts = reductions.parts_of(start)
 
@@ -132,6 +135,16 @@ class Shrinker:
     def _repeat(self, smaller: Callable[[Trial], Iterable[Trial]]) -> None:
         while any(map(self._accept, takewhile(lambda _: not self._is_over, smaller(self.trial)))):
             self._trim()
+
+    def _sweep(self, smaller: Callable[[Trial], Iterable[Trial]]) -> None:
+        """Go through the reductions once. For a long script, starting over after each success wastes the budget."""
+        rejected = 0
+        while not self._is_over:
+            candidate = next(islice(smaller(self.trial), rejected, None), None)
+            if candidate is None:
+                return
+            if not self._accept(candidate):
+                rejected += 1
 
     def _with_simpler_setup(self, trial: Trial) -> Iterator[Trial]:
         yield from reductions.with_fewer_nodes(trial, self._rules.min_nodes)

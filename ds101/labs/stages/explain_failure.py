@@ -30,7 +30,8 @@ from ds101.trials.trial import Nodes
 from ds101.trials.truncation import excerpt, truncate_at_violation
 
 MAX_SHRINK_WORK, MAX_SHRINK_RUNS = 100_000, 400  # The work is counted in events, and takes a few seconds.
-LONG_SCRIPT_STEPS, LONG_SCRIPT_FACTOR = 150, 4
+WORK_PER_SCRIPT_STEP = 1_500
+MAX_SCRIPT_WORK = 800_000
 FLOOD_EVENTS = 50_000  # A run with at least this many events counts as a message flood.
 FLOOD_EVENTS_SHOWN = 200
 
@@ -67,10 +68,9 @@ class TrialFailure(Failure):
         return explain_run(prop, result, run.trace, self.replay_line(prop), classes)
 
     def _shrink_work(self) -> int:
-        """Return the budget for shrinking. A script with hundreds of steps needs more, because its runs are long."""
-        if self.source.script is None or len(self.source.script.steps) < LONG_SCRIPT_STEPS:
-            return MAX_SHRINK_WORK
-        return LONG_SCRIPT_FACTOR * MAX_SHRINK_WORK
+        """Return the budget for shrinking, which for a long script is proportional to its length."""
+        steps = 0 if self.source.script is None else len(self.source.script.steps)
+        return max(MAX_SHRINK_WORK, min(WORK_PER_SCRIPT_STEP * steps, MAX_SCRIPT_WORK))
 
     @abstractmethod
     def shrink(self, prop: Property, nodes: Nodes, check: Check, budget: ShrinkBudget) -> Counterexample | None:
