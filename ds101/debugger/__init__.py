@@ -8,7 +8,7 @@ A *step* is one execution of a handler. A failing run is deterministic, so it is
 - conditions.py     how a step's message or timer relates to the node's state
 - facts.py          descriptions of steps that can recur in other runs
 - ranking.py        the score of each fact, from the failing and passing runs that have it
-- stalls.py         the last changes that concern a stuck request
+- symptoms.py       the steps that led up to a wrong reply or a stuck request
 - analysis.py       `find_leads`, which performs the comparison runs and chooses the leads
 - lead.py           `Lead`, a step to look at first
 - lead_report.py    the leads as text and as static HTML

@@ -14,14 +14,13 @@ from ds101.debugger.facts import Profiler, StepProfile
 from ds101.debugger.lead import Lead
 from ds101.debugger.ranking import Spectrum, Suspect
 from ds101.debugger.recording import Recording, Step
-from ds101.debugger.stalls import last_changes
+from ds101.debugger.symptoms import Candidate, before_stall, before_wrong_reply
 from ds101.text import counted
 from ds101.trace import Trace
 from ds101.world.type_labels import Labels
 from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, handler_timeout
 
 ComparisonRun = Callable[[], tuple[Trace, bool]]  # Performs a run, and returns its trace and whether it failed.
-Candidate = tuple[Step, str]  # A step, and the reason to look at it.
 RunSources = Sequence[Iterator[ComparisonRun]]
 
 LABELS = "ABC"
@@ -30,7 +29,6 @@ ENOUGH_PASSING_RUNS = 30
 RAISED = "This step raised the exception."
 REJECTED = "This step sent the message that ended the run."
 WRONG_REPLY = "This step sent the reply that the check rejected."
-STUCK = "This is one of the last changes that concern the stuck request or its data."
 LATEST = "This is one of the last steps. No passing run was found to compare this run with."
 LAST = "This is the last step of your code before the failure."
 EARLIER = "This is an earlier step of your code. Comparing runs found no evidence that it is wrong."
@@ -63,14 +61,17 @@ def find_leads(
     # The deadline is checked only between steps, so a handler that is stuck gets as little time as possible.
     with redirect_stdout(io.StringIO()), handler_timeout(MIN_HANDLER_TIMEOUT):
         spectrum = _compare(recording, steps, similar, others, profiler)
-    changes = _distinct((step, STUCK) for step in last_changes(list(steps.values()), stuck_names))
-    if spectrum is not None and spectrum.passing_runs:
-        changes = islice(changes, len(LABELS) - 1)  # The cause may lie elsewhere, as in an election that never ends.
-    candidates = _distinct(chain(_causes_of_error(recording), changes, _ranked(steps, spectrum)))
-    chosen = list(islice(candidates, len(LABELS)))
+    own_steps = list(steps.values())
     reply = rejected_reply(recording.trace, evidence)
-    if reply is not None and reply.cause in steps:
-        chosen = _with_sender(chosen, steps[reply.cause])
+    sender = steps.get(reply.cause or "") if reply is not None else None
+    if sender is None:
+        symptoms = list(before_stall(own_steps, recording.trace, stuck_names))
+    else:
+        symptoms = [*_best_suspect(steps, spectrum), *before_wrong_reply(own_steps, recording.trace, sender)]
+    candidates = _distinct(chain(_causes_of_error(recording), symptoms, _ranked(steps, spectrum)))
+    chosen = list(islice(candidates, len(LABELS)))
+    if sender is not None:
+        chosen = _with_sender(chosen, sender)
     return tuple(Lead(label, step, reason) for label, (step, reason) in zip(LABELS, chosen, strict=False))
 
 
@@ -89,6 +90,13 @@ def _with_sender(chosen: list[Candidate], sender: Step) -> list[Candidate]:
     if all(step is not sender for step, _ in chosen):
         return [*chosen[: len(LABELS) - 1], (sender, WRONG_REPLY)]
     return [(step, f"{WRONG_REPLY} {reason}" if step is sender else reason) for step, reason in chosen]
+
+
+def _best_suspect(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[Candidate]:
+    """Yield the most suspicious step, if comparing runs has found evidence against it."""
+    for step, reason in islice(_ranked(steps, spectrum), 1):
+        if reason not in (LATEST, LAST, EARLIER):
+            yield step, reason
 
 
 def _ranked(steps: Mapping[str, Step], spectrum: Spectrum | None) -> Iterator[Candidate]:

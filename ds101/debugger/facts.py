@@ -119,6 +119,11 @@ class Profiler:
         return label.visible(fields) if label else fields
 
 
+def overtaken_deliveries(trace: Trace) -> set[str]:
+    """Return the IDs of the deliveries that followed a later message from the same sender."""
+    return {event.id for event, flags, _ in _context_of_steps(trace, {}) if OVERTAKEN in flags}
+
+
 def _context_of_steps(trace: Trace, labels: Labels) -> Iterator[tuple[Event, list[str], set[str]]]:
     """Yield each event that triggers a handler, with the flags that describe it and the effects that it had."""
     effects: dict[str | None, set[str]] = {}

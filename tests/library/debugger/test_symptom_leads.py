@@ -6,7 +6,8 @@ from ds101 import Call, Message, Node, Simulation, Timer, explore, on
 from ds101.checks import Register, linearizable
 from ds101.checks.wrong_reply import rejected_reply
 from ds101.debugger import record
-from ds101.debugger.analysis import STUCK, WRONG_REPLY, find_leads
+from ds101.debugger.analysis import WRONG_REPLY, find_leads
+from ds101.debugger.symptoms import EXCHANGE, LATE, PREPARED, STUCK
 
 
 class Put(Message):
@@ -113,3 +114,43 @@ def test_a_stall_leads_to_the_last_change_to_its_key_instead_of_later_heartbeats
     first, *others = leads(stuck_names=["'x'"])
     assert (first.step.trigger, first.reason) == ("Put(key='x', value=1)", STUCK)
     assert STUCK not in [lead.reason for lead in others]
+
+
+def test_a_late_message_that_overwrites_a_value_and_the_last_change_at_the_sender_are_leads():
+    class Copying(Busy):
+        @on(Put)
+        def put(self, request, sender):
+            self.storage[request.key] = request.value
+            if self.id == "n1":
+                self.send("n2", request)
+                self.send(sender, Done())
+
+    def perform():
+        with Simulation(Copying, n=2, seed=0) as world:
+            world.call("n1", Put("x", 1))
+            world.call("n1", Put("x", 2))
+            world.wait(0.2)
+            world.redeliver(next(event.id for event in world.trace if event.type == "Put" and event.src == "n1"))
+            world.wait(0.2)
+            world.call("n1", Get("x"))
+        return world
+
+    late, previous, sender = find_leads(
+        record(lambda: perform().trace), [], [], inf, evidence=check(perform()).evidence
+    )
+    assert (late.step.event.node, late.step.trigger, late.reason) == ("n2", "Put(key='x', value=1)", LATE)
+    assert (previous.step.event.node, previous.reason) == ("n2", PREPARED)
+    assert late.step.number < previous.step.number < sender.step.number
+
+
+def test_a_stall_leads_to_the_message_about_its_key_that_another_group_acted_on():
+    def perform():
+        with Simulation({"a1": Busy, "n2": Busy}, seed=0) as world:
+            for request in Put("x", 1), Get("x"), Get("y"):
+                world.call("a1", request)
+            world.wait(1)
+        return world.trace
+
+    _, exchange, _ = find_leads(record(perform), [], [], inf, stuck_names=["'x'"])
+    assert exchange.reason == EXCHANGE
+    assert exchange.step.trigger.startswith("Forwarded(key='x'")
