@@ -36,6 +36,13 @@ class Connect(_Step, frozen=True):
     nodes: tuple[str, ...]
 
 
+class Separate(_Step, frozen=True):
+    """Replace the current partition with one between two sets of nodes. All other nodes can still reach both."""
+
+    first: tuple[str, ...]
+    second: tuple[str, ...]
+
+
 class Timers(_Step, frozen=True):
     """Let the timers of these nodes fire, and postpone all other timers."""
 
@@ -46,6 +53,12 @@ class Lose(_Step, frozen=True):
     """Lose all messages of these types between nodes, until the next such step or audit."""
 
     types: tuple[str, ...]
+
+
+class LoseValue(_Step, frozen=True):
+    """Also lose all messages between nodes that contain this text, until the next `Lose` step or audit."""
+
+    text: str
 
 
 class Restart(_Step, frozen=True):
@@ -118,7 +131,7 @@ class InsistInGroups(Insist, frozen=True):
     """Insist at nodes that need not be a majority of all nodes. The check has to decide whether they owed a reply."""
 
 
-Fault = Connect | Timers | Lose | Restart | CrashAt | Redeliver
+Fault = Connect | Separate | Timers | Lose | LoseValue | Restart | CrashAt | Redeliver
 Step = Fault | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
 
 

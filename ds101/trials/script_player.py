@@ -1,7 +1,8 @@
 """`ScriptPlayer`, which performs the steps of a script in a simulation.
 
 The adversary acts only through this class, so a replay of its steps repeats its run exactly. The player observes only
-what every protocol shows: the types of the messages, the places at which handlers write to storage, and the replies.
+what every protocol shows: the types of the messages, the clients' values in them, the places at which handlers write to
+storage, and the replies.
 """
 
 from __future__ import annotations
@@ -70,7 +71,9 @@ class ScriptPlayer:
         self._recent_calls: list[PendingCall] = []
         self._replied_at: Seconds = -1.0
         self._error: NodeError | None = None
-        self._connected = self._punctual = world.nodes
+        self._sides: tuple[tuple[str, ...], tuple[str, ...]] = (world.nodes, ())
+        self._punctual = world.nodes
+        self._lost_value = b""
         self._losses: list[ActiveFault] = []
         # Each value is the number of visits to skip, and it becomes negative once the crash has happened.
         self._planned_crashes: dict[tuple[str, CrashSite], int] = {}
@@ -121,10 +124,14 @@ class ScriptPlayer:
         match step:
             case steps.Connect(nodes):
                 self._connect(nodes)
+            case steps.Separate(first, second):
+                self._separate(first, second)
             case steps.Timers(nodes):
                 self._set_punctual(nodes)
             case steps.Lose(types):
                 self._lose(types)
+            case steps.LoseValue(text):
+                self._lost_value = text.encode()
             case steps.Restart(node):
                 self._restart(node)
             case steps.CrashAt(node, site, skip):
@@ -145,10 +152,13 @@ class ScriptPlayer:
     # Faults
 
     def _connect(self, nodes: tuple[str, ...]) -> None:
-        inside = tuple(node for node in self.world.nodes if node in nodes)
-        outside = [node for node in self.world.nodes if node not in nodes]
-        if inside != self._connected:
-            self._connected = inside
+        self._separate(nodes, self.world.nodes)
+
+    def _separate(self, first: tuple[str, ...], second: tuple[str, ...]) -> None:
+        inside = tuple(node for node in self.world.nodes if node in first)
+        outside = tuple(node for node in self.world.nodes if node in second and node not in first)
+        if (inside, outside) != self._sides:
+            self._sides = inside, outside
             self.world.heal()
             if inside and outside:
                 self.world.partition(inside, outside)
@@ -162,6 +172,7 @@ class ScriptPlayer:
         self._punctual = nodes
 
     def _lose(self, types: Iterable[str]) -> None:
+        self._lost_value = b""
         for fault in self._losses:
             fault.end()
         known = [name for name in types if name in self._engine.types]  # The code may have changed since the recording.
@@ -245,6 +256,10 @@ class ScriptPlayer:
 
     def _observe_send(self, envelope: Envelope, trigger: str) -> None:
         self.on_send(envelope, trigger)
+        if self._lost_value and self._lost_value in envelope.body:
+            # The message is not in flight until its sender's handler has returned.
+            network = self._engine.network
+            network.queue.at(self.world.now, network.intercept, envelope.number, None)
         if self._awaited is None:
             return
         # A deposed leader also sends these types, but only until it hears from a peer.

@@ -46,6 +46,11 @@ class Clients:
         writes = [(request.answered_at, key) for request, key, _ in self._writes if request.answered_at is not None]
         return list(dict.fromkeys(key for _, key in sorted(writes, reverse=True)))
 
+    @property
+    def latest_value(self) -> str:
+        """The value of the most recent write, or an empty string if there is none."""
+        return self._writes[-1].value if self._writes else ""
+
     def send_any(self, node: str, read_chance: float) -> None:
         """Send a node a write, a read, or an earlier request, whether or not that one has had its reply."""
         random = self._random

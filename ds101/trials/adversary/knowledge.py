@@ -52,6 +52,7 @@ class Knowledge:
         probes: The reads that tested whether the favorite had become the leader.
         messages: How often nodes have sent each type of message to each other.
         serving_types: The types that a node sends to its peers when it takes a request, in the order of discovery.
+        types_between_groups: The types that nodes of different replica groups exchange, in the order of discovery.
         visits: How often nodes have passed each class of crash sites that follows a storage write.
         attempts: How many trials have planned a crash at each such class.
     """
@@ -62,6 +63,7 @@ class Knowledge:
     probes: Attempts = field(default_factory=Attempts)
     messages: Counter[str] = field(default_factory=Counter)
     serving_types: dict[str, None] = field(default_factory=dict)
+    types_between_groups: dict[str, None] = field(default_factory=dict)
     visits: Counter[CrashSite] = field(default_factory=Counter)
     attempts: Counter[CrashSite] = field(default_factory=Counter)
 
@@ -73,6 +75,7 @@ class Knowledge:
         self.probes.add(other.probes)
         self.messages.update(other.messages)
         self.serving_types.update(other.serving_types)
+        self.types_between_groups.update(other.types_between_groups)
         self.visits.update(other.visits)
         self.attempts.update(other.attempts)
 

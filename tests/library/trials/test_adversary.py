@@ -15,7 +15,7 @@ from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.harness import nodes_of
 from ds101.labs.lab13.scenarios.systems import store
 from ds101.trials import Adversary, Counterexample, Service, Trial, available, first_failure, shrink_trial
-from ds101.trials.script import AwaitReplies, Connect, CrashAt, Insist, Script, Send
+from ds101.trials.script import AwaitReplies, Connect, CrashAt, Insist, Lose, LoseValue, Script, Send, Separate, Wait
 from ds101.trials.trial import trial_from
 
 
@@ -173,6 +173,31 @@ def test_a_client_sends_its_next_request_only_after_a_reply():
     trial = scripted(Connect(("n1",)), Send("n1", "ada", 1, Put(1)), AwaitReplies(1.0), Send("n1", "ada", 2, Put(2)))
     assert len(trial.run(Silent).history) == 1
     assert len(trial.run(Echo).history) == 2
+
+
+class Relay(Node):
+    @on(Put)
+    def put(self, request, sender):
+        if sender not in self.peers:
+            self.broadcast(request)
+
+
+def relayed(*steps):
+    trace = trial_from(scripted(*steps, Wait(1.0)).line(), Relay).run(Relay).trace
+    deliveries = [event for event in trace if event.kind == "deliver" and event.src in trace.nodes]
+    return sorted((event.body["number"], event.dst) for event in deliveries)
+
+
+def test_a_third_node_still_reaches_two_nodes_that_are_separated():
+    sends = Send("n1", "ada", 1, Put(1)), Send("n3", "bob", 1, Put(3))
+    assert relayed(Separate(("n1",), ("n2",)), *sends) == [(1, "n3"), (3, "n1"), (3, "n2")]
+    assert relayed(Separate(("n1",), ("n2",)), Connect(("n1",)), *sends) == [(3, "n2")]
+
+
+def test_only_the_messages_that_contain_a_value_are_lost_until_the_losses_end():
+    sends = Send("n1", "ada", 1, Put(7)), Send("n1", "bob", 1, Put(8))
+    assert relayed(LoseValue("7"), *sends) == [(8, "n2"), (8, "n3")]
+    assert len(relayed(LoseValue("7"), Lose(()), *sends)) == 4
 
 
 def test_an_exception_in_a_request_handler_breaks_the_trial_and_replays():
