@@ -31,7 +31,7 @@ moving_shard()
 #
 # Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, a string
 # that your handler receives as the sender. Any node may respond to that address, and only the first response counts. A
-# node may also stay silent. A run has at most a few dozen keys and clients.
+# node may also stay silent. A run has at most 100 keys and a few dozen clients.
 #
 # Your classes extend `Replica`, which is a `Node`. Besides `self.id`, `self.send(to, message)`, `self.storage`,
 # `self.set_timer(timer, after)`, `self.cancel_timer(timer)`, `self.now()` and `self.random`, it has these names:
@@ -67,10 +67,10 @@ moving_shard()
 #
 # `check` first runs a task's ungraded steps, which suit any design, and then its graded checks.
 #
-# The checks know nothing about your protocol. An adversary partitions the network, crashes nodes after their storage
-# writes, delays timers and replays old messages. Other trials use random faults, in the simulation and on real
-# processes. The checks judge only what clients see, exceptions, and measured costs. A simulated run must stay below
-# 100,000 events and 20 MB of messages, so do not poll more often than every 20 ms.
+# An adversary partitions the network, crashes nodes after their storage writes, delays timers and replays old messages.
+# Other trials use random faults, also on real processes. The checks judge only what clients see, exceptions, and
+# measured costs. A simulated run must stay below 100,000 events and 20 MB of messages, so do not poll more often than
+# every 20 ms.
 #
 # **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. Before you
 # submit, add `seeds=5` to each `check`.
@@ -520,7 +520,7 @@ check("lab14", Store, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · Make it fast
 #
-# Write `FastStore`, which may extend `Store` or start afresh. It must keep the properties of task 1, and meet the three
+# Write `FastStore`, which may extend `Store` or start afresh. It must keep the properties of task 1, and meet the four
 # targets below, so a correct solution can lose points here. If you extend `Store`, call `super().start()` in `start`.
 #
 # <!-- steps of FastStore -->
@@ -530,12 +530,13 @@ check("lab14", Store, seed=seed, size=size)
 # | Cheap reads | One client reads from three nodes. | A median latency of 30 ms, and 0.1 storage writes per read on all nodes together |
 # | Few messages under load | 32 clients alternate between reads and writes at five nodes. | A median latency of 50 ms, and 2 messages between nodes per request |
 # | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time 30 ms after a write began. | 25 messages per idle second, and 200 ms from the crash to the next write's `Reply`, for 90% of the crashes |
+# | Small messages | One client reads and writes at three nodes with 2 keys, and then 100. | The bytes between nodes per request grow by at most 100% and 2 kB. |
 #
 # <details><summary>Exact rules</summary>
 #
 # In the benchmarks, every message takes 5 ms, and handlers and storage take no time. A client begins at the node
 # where its last request succeeded. It tries the next node at once if that one is down or sends `Redirect`, and otherwise
-# after 50 ms. It pauses for 10 ms when it has tried them all. The check shows your figures and your messages by type.
+# after 50 ms. It pauses for 10 ms when it has tried them all.
 # The benchmarks have fixed seeds, so grading measures the same figures. They count only if `FastStore` is linearizable
 # and available.
 # </details>
@@ -555,7 +556,7 @@ class Heartbeat(Message):
 
 
 class FastStore(Store):
-    """A store that also meets the three targets."""
+    """A store that also meets the four targets."""
 
     def start(self):
         ### BEGIN SOLUTION
@@ -858,8 +859,8 @@ with Cluster(dict.fromkeys(["a1", "a2", "a3", "b1", "b2", "b3"], ShardedStore)) 
 # flight and then share the eight messages of the next one, which gives about 0.8 messages per request and 30 ms. An
 # idle leader sends each follower ten messages per second, of which one is answered, for a total of 22. Followers
 # suspect the leader after 115 or 130 ms, depending on their rank, so they rarely split the vote, and recovery takes
-# about 140 ms. I rejected leases, because a new leader must wait for the old lease to expire, and the read index needs
-# no clocks.
+# about 140 ms. A round carries only new entries, so its size does not depend on the number of keys. I rejected leases,
+# because a new leader must wait for the old lease to expire, and the read index needs no clocks.
 #
 # **Moves.** The source commits the `Move`, which freezes the shard and increments its version. With every heartbeat,
 # the source's leader sends a `Handoff` with the values and sessions to the target. The target commits it if the version

@@ -16,6 +16,7 @@ from autograder.mutants.lab14.titles import (
     FAST_BOUNDED_STATE,
     FEW_MESSAGES,
     QUICK_RECOVERY,
+    SMALL_MESSAGES,
 )
 
 mutant = partial(listed, "lab14", alone=True)
@@ -53,5 +54,15 @@ MUTANTS = [
             "        self.serve_reads()\n": "        self.replies.append(reply)\n        self.serve_reads()\n",
         },
         FAST_BOUNDED_STATE,
+    ),
+    mutant(
+        "snapshot in every round: the leader sends all of its data along with the new entries",
+        {
+            "        entries = log.after(index)\n": (
+                "        self.send(follower, InstallSnapshot(self.term, self.round, log.snapshot))\n"
+                "        entries = log.after(index)\n"
+            ),
+        },
+        SMALL_MESSAGES,
     ),
 ]

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterator
 from dataclasses import replace
 from math import ceil, inf
 from statistics import median
 from typing import Any, NamedTuple
 
+import msgspec
+
 from ds101.checks import ANY, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall, linearizable
 from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
+from ds101.event import Event
 from ds101.history import History, Operation, requests_in
 from ds101.labs.lab14.given import CompareAndSet, Get, Move, Put, Request, groups_among, is_reply, shard_of
 from ds101.labs.lab14.harness import StateSearched
@@ -19,8 +22,11 @@ from ds101.labs.lab14.scenarios.systems import (
     BEGIN_AT,
     DEADLINE,
     DELETION_TIME,
+    FEW_KEYS,
     IDLE_UNTIL,
+    MANY_KEYS,
     MOVED_SHARD,
+    SIZE_REQUESTS,
     WINDOW,
     MoveStatus,
     administrator_of,
@@ -185,6 +191,8 @@ MAX_WRITES_PER_READ = 0.1
 MAX_READ_MILLISECONDS = 30
 MAX_MESSAGES_PER_REQUEST = 2
 MAX_LOAD_MILLISECONDS = 50
+MAX_TRAFFIC_GROWTH = 2  # This leaves room for longer numbers and for an occasional snapshot.
+MAX_TRAFFIC_GROWTH_IN_BYTES = 2_000  # Otherwise, a large constant would hide any growth.
 MAX_RECOVERY_MILLISECONDS = 200
 MAX_IDLE_MESSAGES_PER_SECOND = 25
 RECOVERY_PERCENTILE = 0.9
@@ -250,6 +258,17 @@ def measure_load(run: Run) -> Measurement:
     return Measurement(figures, _describe_messages(messages, len(requests), "request"))
 
 
+def measure_sizes(run: Run) -> Measurement:
+    """Return the bytes per request with many keys, whose target follows from the bytes with few keys."""
+    requests = _measured_requests(run)
+    baseline = _bytes_during(run, requests[:SIZE_REQUESTS]).total() / SIZE_REQUESTS
+    sizes = _bytes_during(run, requests[-SIZE_REQUESTS:])
+    target = min(MAX_TRAFFIC_GROWTH * baseline, baseline + MAX_TRAFFIC_GROWTH_IN_BYTES)
+    unit = f"bytes per request with {MANY_KEYS} keys, against {baseline:.0f} with {FEW_KEYS} keys"
+    figure = Figure(sizes.total() / SIZE_REQUESTS, unit, ceil(target))
+    return Measurement((figure,), f"Bytes per request: {_shares(sizes, SIZE_REQUESTS, decimals=0)}.")
+
+
 def measure_recovery(run: Run) -> Measurement:
     """Return the time from a crash to the reply to the next write, and the traffic with which nodes watch for one."""
     writes = _measured_requests(run)
@@ -283,21 +302,35 @@ def _median_milliseconds(requests: list[Operation]) -> float:
 
 def _messages(run: Run, end: Seconds) -> Counter[str]:
     """Count the messages from one node to another, from the beginning of the measurement until `end`."""
-    counts = Counter[str]()
+    return Counter(send.type for send in _sends_between_nodes(run, BEGIN_AT, end))
+
+
+def _bytes_during(run: Run, requests: list[Operation]) -> Counter[str]:
+    """Add up the sizes of the messages between nodes by type, while a series of requests was being served."""
+    sizes = Counter[str]()
+    for send in _sends_between_nodes(run, requests[0].began, _end_of(requests)):
+        sizes[send.type] += len(send.type) + len(msgspec.json.encode(send.body))
+    return sizes
+
+
+def _sends_between_nodes(run: Run, begin: Seconds, end: Seconds) -> Iterator[Event]:
     for event in run.trace:
-        if event.kind == "send" and BEGIN_AT <= event.at < end:
+        if event.kind == "send" and begin <= event.at < end:
             is_between_nodes = event.src in run.classes and event.dst in run.classes and event.src != event.dst
             if is_between_nodes:
-                counts[event.type] += 1
-    return counts
+                yield event
 
 
 def _describe_messages(messages: Counter[str], divisor: float, per: str) -> str:
+    return f"Messages per {per}: {_shares(messages, divisor, decimals=2)}."
+
+
+def _shares(messages: Counter[str], divisor: float, decimals: int) -> str:
     shown = messages.most_common(MAX_TYPES_SHOWN)
     if others := messages.total() - sum(count for _, count in shown):
         shown.append(("others", others))
-    shares = [f"{count / divisor:.2f} {name}" for name, count in shown]
-    return f"Messages per {per}: {join_names(shares or ['none'])}."
+    shares = [f"{count / divisor:.{decimals}f} {name}" for name, count in shown]
+    return join_names(shares or ["none"])
 
 
 # The availability of a store: whether it replies whenever the model says that it can.

@@ -15,6 +15,7 @@ from ds101.labs.lab14.properties import (
     linearizability,
     quick_recovery,
     sharded_linearizability,
+    small_messages,
 )
 from ds101.labs.specification import Lab
 from ds101.labs.stages import judge_in_stages
@@ -27,7 +28,8 @@ LAB = Lab(
     builds_on={"FastStore": ("Store",), "ShardedStore": ("Store",)},
     checks=(
         *(linearizability, availability, bounded_state),
-        *(fast_linearizability, fast_availability, fast_bounded_state, cheap_reads, few_messages, quick_recovery),
+        *(fast_linearizability, fast_availability, fast_bounded_state),
+        *(cheap_reads, few_messages, quick_recovery, small_messages),
         *(sharded_linearizability, independent_groups, deletion),
     ),
     evidence=dict.fromkeys(("Store", "FastStore", "ShardedStore"), WORKING_STORE),

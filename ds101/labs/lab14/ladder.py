@@ -427,6 +427,19 @@ def recovers_quickly(example: Example) -> None:
     _require_targets(example, recovery)
 
 
+@FAST_LADDER.step
+def sends_small_messages(example: Example) -> None:
+    """Keep messages small.
+
+    Send commands or changes. Only a node that has fallen behind needs all the data.
+    """
+    trial = next(systems.size_benchmark(Random(1), 1))
+    story = f"One client uses {systems.FEW_KEYS} keys, before and after the store grows to {systems.MANY_KEYS} keys."
+    figures, breakdown = _measure(example, trial, story, analysis.measure_sizes)
+    example.note(breakdown)
+    _require_targets(example, *figures)
+
+
 # Task 3
 
 SHARDED_LADDER = Ladder("ShardedStore", nodes=_nodes("ShardedStore", GROUP_A + GROUP_B))

@@ -15,6 +15,7 @@ from ds101.labs.lab14.analysis import (
     measure_load,
     measure_reads,
     measure_recovery,
+    measure_sizes,
     unanswered_request,
 )
 from ds101.labs.lab14.stages import (
@@ -25,6 +26,7 @@ from ds101.labs.lab14.stages import (
     READ_BENCHMARK,
     RECOVERY_BENCHMARK,
     SHARDED,
+    SIZE_BENCHMARK,
     STORE,
     STORE_GROWTH,
 )
@@ -81,7 +83,7 @@ def bounded_state(run: Run) -> CheckResult:
     return check_growth(run)
 
 
-# Task 2: the store is still correct, and it meets three targets.
+# Task 2: the store is still correct, and it meets four targets.
 
 NOT_CORRECT = "The figures of FastStore do not count until it is linearizable and available."
 
@@ -129,7 +131,7 @@ def fast_bounded_state(run: Run) -> CheckResult:
 
 @property_of(
     "lab14",
-    points=4,
+    points=3,
     title="cheap reads",
     hint="What does a node have to know before it answers a read? Can it find that out without storing anything?",
     needs=("FastStore",),
@@ -146,7 +148,7 @@ def cheap_reads(run: Run) -> CheckResult:
 
 @property_of(
     "lab14",
-    points=4,
+    points=3,
     title="few messages under load",
     hint="Which type of message is the most frequent? Could one such message serve many requests, reads included?",
     needs=("FastStore",),
@@ -163,7 +165,7 @@ def few_messages(run: Run) -> CheckResult:
 
 @property_of(
     "lab14",
-    points=4,
+    points=3,
     title="quick recovery",
     hint="How do the other nodes notice a crash? Which of the idle messages help with that? Could a client's request?",
     needs=("FastStore",),
@@ -176,6 +178,23 @@ def quick_recovery(run: Run) -> CheckResult:
     nodes send each other at most 25 messages per second.
     """
     return _check_target(run, "Recovery", measure_recovery)
+
+
+@property_of(
+    "lab14",
+    points=3,
+    title="small messages",
+    hint="Which type of message grows with the data? What part of it does its receiver already have?",
+    needs=("FastStore",),
+    stages=(SIZE_BENCHMARK, *FAST.simulated),
+    liveness=True,
+    show_run=False,
+)
+def small_messages(run: Run) -> CheckResult:
+    """With 100 keys, the nodes send each other at most twice as many bytes per request as with 2 keys, and at most
+    2 kB more.
+    """
+    return _check_target(run, "Size", measure_sizes)
 
 
 def _check_target(run: Run, subject: str, measure: Callable[[Run], Measurement]) -> CheckResult:

@@ -52,6 +52,7 @@ SINGLE_RULE: dict[str, set[str]] = {
         "cheap reads",
         "few messages under load",
         "quick recovery",
+        "small messages",
         "deletion of moved shards",
     },
 }

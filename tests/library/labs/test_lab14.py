@@ -261,6 +261,26 @@ def test_the_figures_under_load_leave_out_the_clients_messages():
     assert measurement.breakdown == "Messages per request: 2.00 Copy."
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("interval", "padding", "is_met"),
+    [(1_000, 0, True), (40, 200, True), (2, 0, False), (2, 10_000, False)],
+    ids=["only changes", "occasional snapshot", "all data", "all data behind a large constant"],
+)
+def test_the_bytes_between_nodes_must_not_grow_with_the_keys_but_storage_may(interval, padding, is_met):
+    class Store(Tiny):
+        @on(Put)
+        def put(self, request, client):
+            self.storage["data"] = self.storage.get("data", {}) | {request.key: request.value}
+            content = self.storage["data"] if request.number % interval == 0 else request.value
+            self.broadcast(Copy(str(content) + " " * padding))
+            self.send(client, Reply())
+
+    (figure,), _ = analysis.measure_sizes(benchmark_run(systems.size_benchmark, Store))
+    assert figure.value > 0
+    assert figure.is_met is is_met
+
+
 def test_recovery_lasts_from_the_crash_to_the_reply_to_the_next_write():
     measurement = measure_recovery(benchmark_run(systems.recovery_benchmark, Chatty))
     assert values_of(measurement) == [1 + 10, 6]  # The write begins after 1 ms, and a crashed node refuses it at once.
@@ -276,7 +296,7 @@ def test_the_figures_of_an_incorrect_store_do_not_count():
     assert cheap_reads.check(run_of(WRITE, read(None))).headline == NOT_CORRECT
 
 
-@pytest.mark.parametrize(("base", "writes", "points"), [(Tiny, 0, 4), (Wasteful, 3, 0)])
+@pytest.mark.parametrize(("base", "writes", "points"), [(Tiny, 0, 3), (Wasteful, 3, 0)])
 def test_a_report_shows_the_figures_whether_or_not_they_meet_the_targets(monkeypatch, base, writes, points):
     # The tiny stores tolerate no fault, and the benchmark alone writes too few values to be evidence.
     monkeypatch.setitem(cheap_reads.data, "stages", cheap_reads.data["stages"][:1])

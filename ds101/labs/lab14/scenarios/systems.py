@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
-from itertools import count, islice
+from itertools import count, cycle, islice
 from random import Random
 from typing import NamedTuple
 
@@ -43,6 +43,7 @@ AUDITOR = "auditor"  # The client that makes the final requests.
 COMPACTION_THRESHOLDS = (1, 1, 2, 3, 5, 20)  # Most bugs in snapshots need a snapshot within a trial's few requests.
 GROUP_SIZE = 3
 KEYS_PER_SHARD = 3
+FAST_LATENCY = (0.001, 0.002)
 PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
 
 
@@ -124,6 +125,19 @@ def one_group_service(random: Random) -> Service:
         settings={"MOST_ENTRIES": random.choice(COMPACTION_THRESHOLDS)},
         deadline=DEADLINE,
     )
+
+
+class _FastNetworkService(Service):
+    """A store on a network so fast that a whole takeover fits into a short lease."""
+
+    @property
+    def latency(self) -> tuple[Seconds, Seconds]:
+        return FAST_LATENCY
+
+
+def fast_network_service(random: Random) -> Service:
+    """A single group of three to five nodes on a fast network."""
+    return _FastNetworkService(**vars(one_group_service(random)))
 
 
 def sharded_service(random: Random) -> Service:
@@ -264,7 +278,7 @@ def _for_processes(system: System) -> System:
     )
 
 
-# The three benchmarks of task 2.
+# The four benchmarks of task 2.
 #
 # Each is one trial with a fixed seed, so a solution has the same figures in the notebook and in grading.
 
@@ -278,6 +292,9 @@ READS = 50
 LOAD_CLIENTS = 32
 LOAD_REQUESTS = 12  # For each client.
 LOAD_KEYS = 8
+FEW_KEYS = 2
+MANY_KEYS = 100
+SIZE_REQUESTS = 100  # For each number of keys. This spans several compactions, whose costs average out.
 IDLE_UNTIL: Seconds = 9.0
 CRASHES = 30
 CRASH_INTERVAL: Seconds = 2.0
@@ -306,6 +323,22 @@ def load_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
                 request = Put(client, number, key, f"{client}.{number}")
             workload[client].append(_call(request, at=begin))
     yield _benchmark(5, workload)
+
+
+def size_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
+    """Yield a trial in which one client repeats the same mix of requests before and after it adds many keys."""
+    values = Random(1)  # Random values cannot be compressed away.
+    keys = [f"k{index:02}" for index in range(MANY_KEYS)]
+    mix = [(kind, key) for key in keys[:FEW_KEYS] for kind in (Put, Get)]
+    measured = list(islice(cycle(mix), SIZE_REQUESTS))
+    additions = [(Put, key) for key in keys[FEW_KEYS:]]
+    calls = [_call(Get("ada", 1, keys[0]), at=WARM_UP_AT)]
+    for number, (kind, key) in enumerate([*measured, *additions, *measured], start=2):
+        request: Request = Get("ada", number, key)
+        if kind is Put:
+            request = Put("ada", number, key, f"{values.getrandbits(80):020x}")
+        calls.append(_call(request, at=BEGIN_AT))
+    yield _benchmark(3, {"ada": calls})
 
 
 def recovery_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
@@ -344,7 +377,6 @@ def _benchmark(nodes: int, workload: Mapping[str, Sequence[Call]], events: Seque
 # The trials that look at the nodes' state: whether it grows with each request, and whether it keeps a moved shard.
 
 SETTINGS = {"MOST_ENTRIES": Replica.MOST_ENTRIES, "inspected": True}
-GROWTH_LATENCY = (0.001, 0.002)
 WINDOW = 100  # A node has to compact its state at least once in this many requests.
 MEASUREMENT_INTERVAL = 11  # In requests. This does not divide the usual number of requests between two compactions.
 
@@ -366,7 +398,7 @@ def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
             n=3,
             seed=random.randrange(2**31),
             workload={"c1": _growth_calls(total, node_names(running))},
-            latency=GROWTH_LATENCY,
+            latency=FAST_LATENCY,
             faults=FaultSchedule(events, 0.0),
             settings=SETTINGS,
         )
@@ -423,7 +455,7 @@ def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
             n=None,
             seed=random.randrange(2**31),
             workload={"c1": _deletion_calls(source)},
-            latency=GROWTH_LATENCY,
+            latency=FAST_LATENCY,
             faults=FaultSchedule(tuple(sorted(events, key=lambda event: event.at)), FAULTS_END_AT),
             settings={**SETTINGS, "names": names, "fault": description},
         )
