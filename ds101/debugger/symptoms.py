@@ -47,7 +47,7 @@ def before_stall(steps: Sequence[Step], trace: Trace, names: Sequence[str]) -> I
 
 
 def _last_exchanges(steps: Sequence[Step], trace: Trace, names: Sequence[str]) -> Iterable[Step]:
-    """Return the last message of each type that a node received from another group and acted on, the latest first."""
+    """Return one message of each type that a node received from another group and acted on, the latest first."""
     received = (step for step in steps if step.event.src in trace.nodes and (step.sends or step.storage))
     # The names of a group's members differ only in their numbers.
     exchanges = [step for step in received if step.event.src.rstrip(digits) != step.event.node.rstrip(digits)]
@@ -56,8 +56,14 @@ def _last_exchanges(steps: Sequence[Step], trace: Trace, names: Sequence[str]) -
     for step in reversed(exchanges):
         if step.storage or step.number in new:  # Even a repeated message matters if it was stored.
             by_type.setdefault(step.event.type, []).append(step)
-    # Other shards may be moving too, but not every type of message names its shard in a way that can be recognized.
-    return [max(same, key=lambda step: any(name in step.trigger for name in names)) for same in by_type.values()]
+
+    def relevance(step: Step) -> tuple[bool, bool]:
+        # Other shards may be moving too, but not every type of message names its shard in a recognizable way.
+        is_named = any(name in step.trigger for name in names)
+        is_stored_again = step.number not in new
+        return is_named, is_stored_again
+
+    return [max(same, key=relevance) for same in by_type.values()]
 
 
 def _without_repetitions(steps: Iterable[Step]) -> list[Step]:
