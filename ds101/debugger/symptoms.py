@@ -42,12 +42,16 @@ def before_stall(steps: Sequence[Step], trace: Trace, names: Sequence[str]) -> I
     yield last, STUCK
     exchanges = _last_exchanges(steps, trace, names)
     yield from ((step, EXCHANGE) for step in exchanges)
-    # One lead is left to the comparison, because the cause may lie elsewhere, as in an election that never ends.
+    # Further changes would crowd out the other leads, and the cause may lie elsewhere, as in an endless election.
     yield from [(step, STUCK) for step in changes if step is not last][:1]
 
 
 def _last_exchanges(steps: Sequence[Step], trace: Trace, names: Sequence[str]) -> Iterable[Step]:
-    """Return one message of each type that a node received from another group and acted on, the latest first."""
+    """Return a step for each type of message that a node received from another group and acted on.
+
+    The most recent type comes first. Within a type, a message that contains one of the names is preferred, then a
+    repeated message that changed the storage, and then the latest one.
+    """
     received = (step for step in steps if step.event.src in trace.nodes and (step.sends or step.storage))
     # The names of a group's members differ only in their numbers.
     exchanges = [step for step in received if step.event.src.rstrip(digits) != step.event.node.rstrip(digits)]

@@ -1,9 +1,10 @@
-"""What the lab's two directors share.
+"""The base class of the lab's two directors.
 
 The library's adversary finds the leader and sends its requests there. These directors instead send each request to
 all members of a group, so they work just as well if leaders take turns, if followers forward, or if there is no
 leader. They never look at a node's attributes, and in its messages they recognize only the clients' values. A tactic
-that gets more trials takes them from the others, so run `benchmarks.detection` after changing a chance.
+that gets more trials takes them from the others, so run `python -m benchmarks.detection lab14` after changing a
+probability.
 """
 
 from __future__ import annotations
@@ -95,6 +96,11 @@ class BlindDirector(BaseDirector):
                 self._do(Wait(self._unit / 3))
                 self._ask(request, nodes)
                 self._do(AwaitReplies(self._unit / 3))
+
+    def _complete_after_election(self, request: Request, nodes: Sequence[str]) -> None:
+        """Retry a request for twice as long as usual, because an election can outlast one series of retries."""
+        for _ in range(2):
+            self._complete(request, nodes)
 
     def _audit(self, nodes: tuple[str, ...], keys: Sequence[str], write_chance: float = 0.5) -> None:
         """Read some keys, and perhaps write one, while only these nodes are connected."""

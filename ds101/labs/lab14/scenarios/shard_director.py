@@ -301,8 +301,7 @@ class ShardDirector(BlindDirector):
         if not others:
             return False
         write = self._write(self._groups[group], keys_of(others[0])[0])
-        for _ in range(2):  # An election can outlast one series of retries.
-            self._complete(write, self._groups[group])
+        self._complete_after_election(write, self._groups[group])
         return write.answered_at is not None
 
     def _write_and_read_old_copy(self, shard: int, source: str) -> None:

@@ -280,8 +280,7 @@ class TakeoverDirector(BlindDirector):
         self._do(Connect(group))
         self._do(Timers(group))
         read = self._read(group, KEY)
-        for _ in range(2):  # An election can outlast one series of retries.
-            self._complete(read, group)
+        self._complete_after_election(read, group)
         return self._player.leader if self._player.leader in group else group[0]
 
     def _write_alone(self, node: str) -> None:
