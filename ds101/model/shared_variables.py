@@ -38,6 +38,9 @@ Contents = Any  # A shallow copy of what a variable holds: a dict, a list or a s
 MAX_NUMBER = 10**10  # Larger numbers are not collected, because a clock cannot be forced that far.
 # Each variable is read after every handler run, so these methods of every dataclass and message are left out.
 _GENERATED_METHODS = frozenset({"__eq__", "__hash__", "__repr__", "__setattr__", "__delattr__"})
+# The compiler adds these closure variables. Lazy annotations use `__classdict__`, which is the class's real dict.
+# Modifying that dict directly would bypass the interpreter's attribute cache, and could crash the process.
+_IMPLICIT_CELLS = frozenset({"__class__", "__classdict__"})
 # For each kind of wrapper, the attributes that lead to the user's code or data.
 _WRAPPED: dict[type, tuple[str, ...]] = {
     staticmethod: ("__func__",),
@@ -215,7 +218,7 @@ class Reach:
         for module in imported_inside(code):
             yield from self._members(module, names)
         for name, cell in cells:
-            if name != "__class__" and self._is_new(id(cell), cell):
+            if name not in _IMPLICIT_CELLS and self._is_new(id(cell), cell):
                 for value, description in self._attribute(cell, "cell_contents", f"the nonlocal variable `{name}`"):
                     yield value, description
                     yield from self._members(value, names)

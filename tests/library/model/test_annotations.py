@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+from ds101.model.shared_variables import Reach
+
 PROGRAM = """
 from dataclasses import dataclass
 
@@ -60,5 +62,21 @@ def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
     program = tmp_path / "plants.py"
     program.write_text(header + PROGRAM, encoding="utf-8")
     result = subprocess.run([sys.executable, program], capture_output=True, text=True)
+    assert result.returncode == 0, result.stderr
     watered, rejected, *grown = result.stdout.splitlines()
     assert (watered, rejected.startswith(REJECTED), grown, result.stderr) == (WATERED, True, [GROWN, GROWN], "")
+
+
+@needs_lazy_annotations
+def test_restoring_shared_variables_does_not_bypass_the_attribute_cache_of_an_annotated_class():
+    namespace = {"__name__": "__main__"}
+    exec("class Plant:\n    height: int = 1", namespace)
+    plant = namespace["Plant"]
+    snapshot = {variable: variable.read() for variable in Reach(plant).variables}
+    plant.height = 2
+    assert plant.height == 2  # This lookup fills the cache.
+
+    for variable, contents in reversed(snapshot.items()):
+        variable.write(contents)
+
+    assert plant.height == 1
