@@ -68,15 +68,16 @@ def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
 
 
 @needs_lazy_annotations
-def test_restoring_shared_variables_does_not_bypass_the_attribute_cache_of_an_annotated_class():
+def test_restoring_shared_variables_does_not_refill_the_dict_of_an_annotated_class():
     namespace = {"__name__": "__main__"}
     exec("class Plant:\n    height: int = 1", namespace)
     plant = namespace["Plant"]
     snapshot = {variable: variable.read() for variable in Reach(plant).variables}
     plant.height = 2
-    assert plant.height == 2  # This lookup fills the cache.
+    plant.__cache__ = "kept"  # Only a direct write to the dict removes a special name, and that can crash Python.
 
-    for variable, contents in reversed(snapshot.items()):
+    for variable, contents in snapshot.items():
         variable.write(contents)
 
     assert plant.height == 1
+    assert vars(plant).get("__cache__") == "kept"
