@@ -37,6 +37,7 @@ Infrastructure and course material:
 - examples/           small protocols to experiment with
 - labs/, widgets/     the lab specifications, and the interactive notebook widgets
 - notebooks/, cli.py  the notebook builder, and the `ds101` command
+- cli_help.py         the format of the commands' help
 - course_map.py       the order, prerequisites and objectives of the chapters and labs
 - student_copy/       the user's copy of the course: `ds101 start`, `ds101 progress` and upgrades
 - missing_packages.py the messages that say how to install what a command lacks

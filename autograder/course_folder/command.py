@@ -7,10 +7,11 @@ from pathlib import Path
 from typing import Annotated, Any
 
 import typer
-from typer.core import TyperCommand
+
+from ds101.cli_help import Command
 
 
-class InstructorCommand(TyperCommand):
+class InstructorCommand(Command):
     """A command that first prints the upgrade report, if the release has changed since the user's last command."""
 
     def invoke(self, ctx: Any) -> Any:

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 
 import typer
 
+from ds101.cli_help import Command
 from ds101.errors import Mistake
 from ds101.maelstrom.challenges import CHALLENGES
 from ds101.maelstrom.command_line import flag_of
@@ -60,7 +61,7 @@ def _range(name: str) -> str:
     return f"at least {low:,}" if high == math.inf else f"from {low:,} to {high:,}"
 
 
-@parser.command("maelstrom test", context_settings={"help_option_names": ["-h", "--help"]})
+@parser.command("maelstrom test", cls=Command, context_settings={"help_option_names": ["-h", "--help"]})
 def parse(
     context: typer.Context,
     program: Annotated[str, _option("bin", "FILE", "Program to run as each node. This option is required.")],
@@ -178,7 +179,7 @@ def parse(
 serve_parser = typer.Typer(add_completion=False)
 
 
-@serve_parser.command("maelstrom serve", context_settings={"help_option_names": ["-h", "--help"]})
+@serve_parser.command("maelstrom serve", cls=Command, context_settings={"help_option_names": ["-h", "--help"]})
 def parse_serve(
     output: Annotated[str, _option("output", "FOLDER", "The folder that contains the runs.")] = "store",
     host: Annotated[str | None, _option("host", "HOST", "No effect, because there is no server.", "-b")] = None,

@@ -12,7 +12,12 @@ from ds101.cli import app
 pytestmark = pytest.mark.needs("linux")  # The instructor's commands exist only there.
 
 PAGE = (ROOT / "docs/cli.md").read_text(encoding="utf-8")
-SECTIONS = dict(re.findall(r"^### ds101 ([\w ]+)\n(.*?)(?=^#|\Z)", PAGE, re.M | re.S))
+SECTIONS = dict(re.findall(r"^### ds101 ([\w -]+)\n(.*?)(?=^#|\Z)", PAGE, re.M | re.S))
+
+
+def help_of(command):
+    output = CliRunner().invoke(app, [*command.split(), "--help"], env={"COLUMNS": "300"}).output
+    return re.sub(r"\x1b\[[\d;]*m", "", output)
 
 
 def test_the_reference_is_up_to_date():
@@ -22,9 +27,19 @@ def test_the_reference_is_up_to_date():
 
 @pytest.mark.parametrize("command", SECTIONS)
 def test_the_reference_has_the_same_options_as_the_help(command):
-    output = CliRunner().invoke(app, [*command.split(), "--help"], env={"COLUMNS": "300"}).output
-    plain = re.sub(r"\x1b\[[\d;]*m", "", output)
+    plain = help_of(command)
     assert set(re.findall(r"--[\w-]+", plain)) - {"--help"} == set(re.findall(r"--\w[\w-]*", SECTIONS[command]))
+
+
+@pytest.mark.parametrize("command", ["", *SECTIONS])
+def test_the_help_shows_no_value_after_a_flag(command):
+    text = help_of(command)
+    assert "--help" in text
+    assert "<bool" not in text
+
+
+def test_the_help_does_not_keep_the_line_breaks_of_a_docstring():
+    assert re.search(r"The exit status is 0 .* it is 130\.", help_of("check"))
 
 
 def test_a_default_of_zero_is_stated():
