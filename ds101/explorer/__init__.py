@@ -23,7 +23,8 @@ Exploration(broken: the invariant "one leader" does not hold, after 4 steps; 6 s
 >>> _.violation.schedule
 'n1!ElectionTimeout n2!ElectionTimeout'
 
-To learn how it works, read space.py, transitions.py, components.py and search.py, in that order.
+To learn how it works, read space.py, transitions.py, components.py, duplicating_network_space.py and search.py, in
+that order.
 
 - api.py                        the entry points, `explore` and `replay`
 - driver.py                     the phases of a search, and its verdict
