@@ -139,9 +139,19 @@ def test_the_course_table_links_to_every_chapter_and_lab():
     assert set(re.findall(r"\(\.\./labs/(lab\d\d-[\w-]+)/", readme)) == labs
 
 
-def test_the_readme_links_to_every_documentation_page():
-    table = (ROOT / "README.md").read_text(encoding="utf-8").partition("## Documentation")[2]
-    assert set(re.findall(r"\]\(docs/([\w-]+\.md)\)", table)) == {path.name for path in ROOT.glob("docs/*.md")}
+def test_the_index_links_to_every_documentation_page():
+    index = ROOT / "docs/README.md"
+    targets = re.findall(r"\]\(([\w/-]+\.md)\)", index.read_text(encoding="utf-8"))
+    pages = {*ROOT.glob("docs/*.md"), *ROOT.glob("docs/instructors/*.md")}
+    assert {index.parent / target for target in targets} == pages - {index}
+
+
+def test_the_readme_lists_at_most_eight_pages_including_the_index():
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    section = readme.partition("## Documentation")[2].partition("\n## ")[0]
+    targets = re.findall(r"\]\((.*?)\)", section)
+    assert "docs/README.md" in targets
+    assert len(targets) <= 8
 
 
 def test_the_version_is_the_same_everywhere():
