@@ -29,7 +29,7 @@ STAMP = VENV / "ready"  # This file is written last, and identifies the lock fil
 SETTINGS = "jupyter/labconfig/default_setting_overrides.json"
 PACKAGES = [name for name in ("ds101", "autograder") if (HERE / name).is_dir()]
 SITE_PACKAGES = "Lib/site-packages" if os.name == "nt" else "lib/python*/site-packages"
-MEGABYTES = 900 if (HERE / "autograder").is_dir() else 420  # The student bundle needs less disk space.
+MEGABYTES = 1200 if (HERE / "autograder").is_dir() else 420  # The student bundle needs less disk space.
 RECOMMENDED = "3.13"  # Every locked package has a wheel for this Python on the common systems.
 RESUME = "Fix the problem, and run this command again to resume."
 # What a failure's text may contain, and what to do about it. The first match counts.

@@ -164,7 +164,7 @@ def grade(
             min=1,
             metavar="N",
             help="Number of submissions to grade in parallel.",
-            show_default="3 per CPU core",
+            show_default="3 to 5 per CPU core",
         ),
     ] = None,
     scheduler: Annotated[

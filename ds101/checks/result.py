@@ -30,7 +30,9 @@ from ds101.trace import Trace
 from ds101.verdict import Verdict
 
 P = ParamSpec("P")
-__all__ = ["Check", "CheckResult", "Draw", "Requirement", "broken", "check", "holds", "inconclusive", "to_do"]
+__all__ = [
+    "Check", "CheckResult", "Draw", "Requirement", "broken", "check", "first_broken", "holds", "inconclusive", "to_do",
+]  # fmt: skip
 _is_one_of_many = ContextVar("is_one_of_many", default=False)
 
 
