@@ -51,18 +51,19 @@ def steps_of(trace: Events, at_most: int | None = None, *, pinned: Mapping[str, 
     requests = _requests(trace) if pinned is None and at_most is None else []
     pinned = pinned or {}
     advice = []
-    if at_most is None and last_step(trace) <= SHORT_RUN and len(model.steps) <= MAX_UNABRIDGED:
+    is_short = at_most is None and last_step(trace) <= SHORT_RUN and len(model.steps) <= MAX_UNABRIDGED
+    if is_short:
         items = select(model, folded=False, pinned=trace.step_numbers).items
     else:
         kept = {*pinned, *final_steps(trace), *chain.from_iterable(requests[-MAX_REQUESTS:])}
         items = select(model, pinned=kept).items
         limit = MAX_LINES if at_most is None else at_most
-        items = causal_slice(items, limit, lambda item: len(_lines([item], model)), kept)
+        items = causal_slice(items, limit, lambda item: len(_lines([item], model, abridged=True)), kept)
         items = with_step_counts(items, trace)
         shown = {item.head.id for item in items if isinstance(item, Step)}
         if any(shown.isdisjoint(request) for request in requests):
             advice.append(Row(WHOLE_RUN_ADVICE, kind=SUMMARY))
-    lines = _tidied(_lines(items, model), model)
+    lines = _tidied(_lines(items, model, abridged=not is_short), model)
     return (*_rows(lines, trace, pinned), *advice)
 
 
@@ -126,8 +127,8 @@ def _picture(trace: Events, in_page: bool) -> Picture:
     return Picture(spacetime(trace, at_most=MAX_DRAWN, ending=True, in_page=in_page), ())
 
 
-def _lines(items: Sequence[Item], model: DiagramModel) -> list[Line]:
-    return [line for line in lines_of(items, model) if not line.quiet]
+def _lines(items: Sequence[Item], model: DiagramModel, *, abridged: bool) -> list[Line]:
+    return [line for line in lines_of(items, model, abridged=abridged) if not line.quiet]
 
 
 def _tidied(lines: Sequence[Line], model: DiagramModel) -> list[Line]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import groupby
 
 from ds101.draw.build_diagram import diagram_model
 from ds101.draw.changes import describe_changes
@@ -22,6 +23,7 @@ MAX_LINES = 60
 MAX_FORMATTED = 2_000  # With more items, the omitted lines are not counted, because that means formatting them.
 MAX_MESSAGE_LENGTH = 72
 MAX_DESCRIPTION_LENGTH = 120
+MAX_SIMILAR_LINES = 4  # In an abridged run, a step shows this many lines of output, or of unseen messages, in a row.
 RESTART_MARKER = "← forgotten"  # Marks the attribute values that a node lost when it restarted.
 OWN_LINE = ("crash", "restart", "pause", "resume", "skew", "log", "print", "error", "fail", "info")
 
@@ -134,8 +136,8 @@ def _numbered(lines: Sequence[Line], timed: bool) -> Iterator[str]:
         yield f"{number:{digits + 2}}{time:>{time_width}}  {line.who:{who_width}}  {description}".rstrip()
 
 
-def lines_of(items: Sequence[Item], model: DiagramModel) -> Iterator[Line]:
-    """Yield the lines that describe the selected items."""
+def lines_of(items: Sequence[Item], model: DiagramModel, *, abridged: bool = False) -> Iterator[Line]:
+    """Yield the lines that describe the selected items. With `abridged`, a step with many lines is shortened."""
     shown = {item.index for item in items if isinstance(item, Step)}
     line_counts: dict[int, int] = {}  # By step index.
     for item in items:
@@ -145,8 +147,21 @@ def lines_of(items: Sequence[Item], model: DiagramModel) -> Iterator[Line]:
             yield _fold_line(item, sum(line_counts.get(step.index, 0) for step in item.shown))
         else:
             lines = list(_with_changes(list(_step_lines(item, shown, model)), item, model))
+            if abridged:
+                lines = list(_shortened(lines))
             line_counts[item.index] = len(lines)
             yield from lines
+
+
+def _shortened(lines: Sequence[Line]) -> Iterator[Line]:
+    """Omit the middle of each long series of output lines or messages in one step."""
+    visible = (line for line in lines if not line.quiet)
+    for _, group in groupby(visible, lambda line: "log" if line.kind == "print" else line.kind):
+        series = list(group)
+        if len(series) > MAX_SIMILAR_LINES:
+            middle = slice(MAX_SIMILAR_LINES - 2, -1)
+            series[middle] = [Line("", f"… {counted(len(series[middle]), 'more line')} in this step …")]
+        yield from series
 
 
 def _fold_line(fold: Fold, lines: int) -> Line:

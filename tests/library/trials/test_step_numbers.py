@@ -191,3 +191,30 @@ def test_a_message_whose_delivery_was_filtered_out_is_not_said_to_be_in_flight()
 def test_in_html_the_hint_follows_what_happened_and_the_replay_line_is_folded():
     html = html_of(CheckResult(Verdict.BROKEN, "3 is odd.", ("n1   adds 3",), hint="Why?", replay="again()"))
     assert re.search(r"3 is odd.*Why\?.*<table.*<details>.*again\(\).*</details>", html)
+
+
+class TalkativeBoard(Node):
+    @on(Post)
+    def post(self, post, sender):
+        for word in post.text.split():
+            self.log(word)
+        self.send(sender, Posted())
+
+
+def rows_after_a_long_post(earlier_posts):
+    with Simulation(TalkativeBoard, n=1) as world:
+        for _ in range(earlier_posts):
+            world.call("n1", Post(""))
+        world.call("n1", Post(" ".join(f"word{number}" for number in range(80))))
+    return steps_of(world.trace)
+
+
+def test_an_abridged_run_omits_the_middle_of_a_step_with_much_output():
+    rows = rows_after_a_long_post(earlier_posts=40)
+    assert [row.what for row in rows if row.kind == "log"] == ["“word0”", "“word1”", "“word79”"]
+    assert "… 77 more lines in this step …" in rows
+
+
+def test_a_short_run_keeps_all_of_its_output():
+    rows = rows_after_a_long_post(earlier_posts=0)
+    assert sum(row.kind == "log" for row in rows) == 80
