@@ -14,7 +14,9 @@ import io
 import pickle
 import sys
 import typing
+from ast import literal_eval
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import MISSING, is_dataclass
 from enum import Enum
 from functools import (
@@ -26,6 +28,7 @@ from functools import (
     singledispatch,
     singledispatchmethod,
 )
+from itertools import count
 from operator import or_
 from struct import Struct
 from types import CodeType, FunctionType
@@ -63,6 +66,12 @@ def _reduce_typing_construct(construct: Any) -> Any:
     return partial(_TypeAliasType, type_params=construct.__type_params__), (construct.__name__, construct.__value__)
 
 
+def count_arguments(representation: str) -> tuple[Any, ...]:
+    """Return the arguments that rebuild an `itertools.count` at its current position, given its `repr`."""
+    arguments = representation.removeprefix("count(").removesuffix(")")
+    return tuple(literal_eval(f"[{arguments}]"))
+
+
 class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
     """A pickler whose output `cloudpickle.loads` can read."""
 
@@ -78,6 +87,9 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
             return "MISSING"
         if isinstance(obj, Struct):
             return Struct, (obj.format,)
+        if type(obj) is count:  # Python 3.14 no longer pickles a counter.
+            with suppress(ValueError):  # Its numbers may have no literals.
+                return count, count_arguments(repr(obj))
         if LAZY_ANNOTATIONS and isinstance(obj, type | FunctionType) and not _should_pickle_by_reference(obj):
             evaluate_annotations(obj)
         reduced = _reduce_decorated(obj) or super().reducer_override(obj)

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import io
 import logging
-from ast import literal_eval
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, redirect_stdout, suppress
 from contextvars import Context, ContextVar
@@ -22,6 +21,7 @@ from typing import Any, NamedTuple
 from ds101.errors import Ds101Error, Mistake
 from ds101.model.code_transfer import Reference
 from ds101.model.node import Node, attributes_of
+from ds101.model.pickler import count_arguments
 from ds101.model.shared_variables import Contents, Reach, Variable, are_equal, entries, is_special
 from ds101.model.stable_text import stable_repr
 from ds101.simulation.replayable_engine import ReplayableEngine
@@ -48,7 +48,7 @@ class _Count(str):
     """The `repr` of an `itertools.count`, which is the only way to read its position without advancing it."""
 
     def rebuild(self) -> Iterator[Any]:
-        return count(*literal_eval(f"[{self.removeprefix('count(').removesuffix(')')}]"))
+        return count(*count_arguments(self))
 
 
 _is_allowed = ContextVar("is_sharing_allowed", default=False)
