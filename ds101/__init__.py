@@ -44,6 +44,8 @@ Infrastructure and course material:
 - gc_pause.py         pausing the garbage collector
 - lazy.py             lazy imports for packages
 - former_names.py     aliases for the names that earlier releases used
+
+ds101 includes a pytest plugin. The marker PYTEST_DONT_REWRITE keeps pytest from warning if ds101 was imported first.
 """
 
 from typing import TYPE_CHECKING
