@@ -41,7 +41,8 @@ SAVE_WRITE = '            self.storage["last"] = write\n'
 
 MUTANTS = [
     # The store
-    mutant("no fencing: the store never compares tokens", {COMPARE: "False"}, FENCING, SYSTEM_FENCING),
+    # Whether this one also breaks end-to-end fencing depends on the seed.
+    mutant("no fencing: the store never compares tokens", {COMPARE: "False"}, FENCING),
     mutant(
         "volatile highest token: the store forgets it in a crash",
         {COMPARE: 'request.token < getattr(self, "token", 0)', STORE_TOKEN: "        self.token = request.token\n"},
@@ -198,5 +199,10 @@ MUTANTS = [
         {RELAY: f"{RELAY}        if isinstance(answer, Refused):\n            self.tokens = []\n"},
         RESPONSIVENESS,
         design="alternative_2",
+    ),
+    mutant(
+        "one token: every holder writes with the same one",
+        {"Write(request.text, self.token, client)": "Write(request.text, 1, client)"},
+        SYSTEM_FENCING,
     ),
 ]

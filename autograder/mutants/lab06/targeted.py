@@ -7,8 +7,6 @@ from functools import partial
 from autograder.mutants import listed
 from autograder.mutants.lab06 import DURABILITY, EXPIRY, LIVENESS, RESPONSIVENESS
 
-SYSTEM_FENCING = "time never turns back"
-
 mutant = partial(listed, "lab06")
 
 WRITE = "self.send(STORE, Write(request.text, self.token, client))"
@@ -39,8 +37,5 @@ TARGETED = [
         "early release: the holder releases the lock before it writes",
         {WRITE: f"self.send(LOCK, Release(self.token))\n            {WRITE}"},
         EXPIRY,
-    ),
-    mutant(
-        "one token: every holder writes with the same one", {WRITE: WRITE.replace("self.token", "1")}, SYSTEM_FENCING
     ),
 ]
