@@ -119,6 +119,7 @@ class Naive:
         self.node_class, self.names = node_class, tuple(f"n{i}" for i in range(1, n + 1))
         self.network, self.clients = network, dict(clients or {})
         self.records_sent, self.skips_no_ops = records_sent, skips_no_ops
+        self.delivers_late_replies = network == "fifo"  # A late reply must make way for the messages behind it.
         self.types = discover_types(node_class)
         self.run = cache(self.run_handler)
         self.decode = cache(lambda wire: decode_body(self.types[wire[0]], msgspec.json.decode(wire[1])))
@@ -216,7 +217,7 @@ class Naive:
         made = state.calls[index]
         if len(made) == int(number) and made[-1][0] == "open":
             yield Step(token, with_calls(state, index, (*made[:-1], ("ok", envelope.wire))))
-        elif self.network == "fifo":  # A late reply must make way for the messages behind it.
+        elif self.delivers_late_replies:
             yield Step(token, state)
 
     def partition_steps(self, state: State) -> Iterator[Step]:

@@ -230,6 +230,8 @@ def check_liveness(case: Case, kind: str, max_copies: int | None = None, **limit
     result = explore(case.node_class, **case.options | {"depth": None}, **limits, **{kind: is_done})
     if max_copies and result.evidence.max_copies is None:
         return result  # The search ended without a bound, so the plain search would never end.
+    if max_copies:
+        case.naive.delivers_late_replies = True  # Under a bound, they would otherwise block the timers forever.
 
     def holds(state: State) -> bool:
         return is_done(case.view(state))

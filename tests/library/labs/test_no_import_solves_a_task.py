@@ -118,7 +118,7 @@ def test_only_the_listed_working_parts_earn_points(lab: str) -> None:
 @pytest.mark.in_ci("lab01")
 @pytest.mark.parametrize(
     ("lab", "expected"),
-    [("lab01", {"frame", "reference_encode", "ReferenceDecoder"}), ("lab12", {"HarnessPeer"})],
+    [("lab01", {"frame", "reference_encode", "ReferenceDecoder"}), ("lab06", {"ErraticService"})],
 )
 def test_the_search_finds_a_working_part_that_is_not_listed(
     lab: str, expected: set[str], monkeypatch: pytest.MonkeyPatch
