@@ -14,7 +14,9 @@ class Command(TyperCommand):
     """A command whose help shows flags without a value and wraps its paragraphs to the terminal's width."""
 
     def get_params(self, ctx: Any) -> list[Any]:
-        return _hide_flag_types(super().get_params(ctx))
+        parameters = super().get_params(ctx)
+        _hide_flag_types(parameters)
+        return parameters
 
     def format_help(self, ctx: Any, formatter: Any) -> None:
         # Typer would keep the docstring's line breaks and then wrap each line again.
@@ -26,12 +28,13 @@ class Group(TyperGroup):
     """A group of commands whose help shows flags without a value."""
 
     def get_params(self, ctx: Any) -> list[Any]:
-        return _hide_flag_types(super().get_params(ctx))
+        parameters = super().get_params(ctx)
+        _hide_flag_types(parameters)
+        return parameters
 
 
-def _hide_flag_types(parameters: list[Any]) -> list[Any]:
+def _hide_flag_types(parameters: list[Any]) -> None:
     """Remove the `<bool>` that Typer prints after a flag, which suggests that the flag takes a value."""
     for parameter in parameters:
         if getattr(parameter, "is_flag", False):
             parameter.metavar = ""
-    return parameters
