@@ -139,8 +139,9 @@ def _submission(folder: Path, on_hub: bool) -> Iterator[str]:
 
 def _guide_link(folder: Path) -> str:
     guide = next((name for name in GUIDES if (folder / name).is_file()), None)
-    section = f"[{GUIDE_SECTION}]({guide}#{GUIDE_SECTION.replace(' ', '-')})" if guide else f'"{GUIDE_SECTION}"'
-    return f"{section} in the student guide"
+    if guide is None:  # The package that pip installs has no documentation.
+        return f'"{GUIDE_SECTION}" in the student guide, which is `{GUIDES[0]}` in the repository of ds101'
+    return f"[{GUIDE_SECTION}]({guide}#{GUIDE_SECTION.replace(' ', '-')}) in the student guide"
 
 
 def _label(part: Part) -> str:

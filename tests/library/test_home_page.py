@@ -100,6 +100,12 @@ def test_the_way_to_submit_depends_on_the_setup(folder, monkeypatch):
     assert "run `nbgrader submit`" in home_page(folder, "my-chapters")
 
 
+def test_the_page_says_where_the_student_guide_is(folder):
+    assert "`docs/students.md` in the repository" in home_page(folder, "my-chapters")
+    write(folder / "docs/students.md", "## Submitting a lab")
+    assert "(docs/students.md#Submitting-a-lab)" in home_page(folder, "my-chapters")
+
+
 @pytest.mark.parametrize("damage", ["{", "[]", '{"cells": [1]}', '{"cells": [{"cell_type": "code"}]}'])
 def test_damaged_files_do_not_prevent_the_page(folder, damage):
     for name in ("course/map.toml", "course/01-second.ipynb", "my-chapters/00-first.ipynb"):
