@@ -46,8 +46,6 @@ def copy(
         original.kind, f"notebooks {original.short}"
     )
     typer.echo(f"Edit {original.text}, and then run `ds101 {rebuild}`.")
-    if original.kind == "chapter":
-        typer.echo("If you change only the quiz, add --force.")
 
 
 def notebooks(
@@ -59,10 +57,12 @@ def notebooks(
         bool,
         typer.Option("--check", help="Build nothing. List all outdated notebooks, and exit with 1 if there are any."),
     ] = False,
-    force: Annotated[bool, typer.Option("--force", help="Also rebuild notebooks that are up to date.")] = False,
+    force: Annotated[bool, typer.Option("--force", help="Run the notebooks and replace their outputs.")] = False,
     anew: Annotated[bool, typer.Option("--anew", hidden=True)] = False,  # The former name of --force.
 ) -> None:
     """Rebuild the notebooks whose text sources have changed.
+
+    Saved outputs are kept unless the code, a file that it reads, or the format of a widget has changed.
 
     In a course folder, this builds only your own chapters and labs, and those that you have copied.
     """
