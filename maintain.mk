@@ -3,24 +3,27 @@
 LOCK := $(BIN)/uv pip compile pyproject.toml --universal --python-version 3.11 \
 	--generate-hashes --no-strip-extras --no-annotate --no-header --no-emit-index-url --no-emit-find-links --quiet
 
-# Most tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
-WORKERS ?= 4
 SEED ?= 1
 LINTERS := lint-types lint-style
 SELECTION := $(strip $(if $(AREA),--area="$(AREA)") $(if $(LAB),--lab="$(LAB)"))
-PYTEST := $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(SELECTION) $(PYTEST_OPTIONS)
-# Some tests run make, which must not inherit the selection.
-unexport AREA LAB
+PYTEST := env -u MAKEFLAGS -u MAKELEVEL $(BIN)/pytest --dist loadfile --no-loadscope-reorder $(SELECTION) $(PYTEST_OPTIONS)
+# Some tests run make, which must inherit neither the selection nor make's own options.
+unexport AREA LAB SOAK_SAMPLE
 # Without cached bytecode, every worker would compile all the tests again.
 unexport PYTHONDONTWRITEBYTECODE
 
-# Run the selected tests in parallel, and then the ones that depend on real time, one at a time.
-define run_tests
-$(PYTEST) $(1) -m "not realtime" --numprocesses $(WORKERS)
-$(PYTEST) $(1) -m realtime
-endef
+# Every phase runs even if an earlier one has failed, and the outermost phase lists the failures.
+PHASE := sh .ci/phase
+SUBMAKE := $(MAKE) --no-print-directory --keep-going --assume-old=install $(if $(AREA),AREA="$(AREA)") $(if $(LAB),LAB="$(LAB)")
+
+# The slower tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
+DEFAULT_WORKERS := 4
+# The arguments are a name and pytest's options. The tests that depend on real time run one at a time, after the rest.
+parallel_tests = $(PHASE) "$(1) tests" $(PYTEST) $(2) -m "not realtime" --numprocesses $(or $(WORKERS),$(DEFAULT_WORKERS))
+realtime_tests = $(PHASE) "$(1) real-time tests" $(PYTEST) $(2) -m realtime
 
 .PHONY: quick test test-all test-extended soak soak-all lint lint-types lint-style tools browser sandbox proxy pythons wine servers
+.PHONY: standard-phases standard-parallel extended-phases soak-phases utilities
 .PHONY: compile-tests grade mutants counterexamples versions record record-behavior notebooks coverage pictures cli site serve package bench lock
 
 # `make install` also downloads the JavaScript linter, so that `make test` needs no network afterward.
@@ -29,37 +32,53 @@ install::
 	@sh .ci/javascript --install
 endif
 
-# Fill a new environment with uv, which is faster than pip. `install` then adds any missing packages.
-$(VENV):
-	@$(PYTHON) .ci/preinstall.py
+test: install  ## run the linters and the main tests, or some tests: make test AREA=explorer, LAB=lab09
+	@+$(PHASE) "make $@" $(SUBMAKE) standard-phases
 
-quick: $(VENV) install  ## run the tests that need only one process
-	$(PYTEST) --tier quick --numprocesses auto
+quick: test  ## another name for test
 
-test: $(VENV) install sandbox  ## run the linters and the main tests, or some tests: make test AREA=explorer, LAB=lab09
+test-all: install  ## run everything that CI runs
+	@+$(PHASE) "make $@" $(SUBMAKE) --jobs 1 standard-phases extended-phases
+
+test-extended: install  ## run the part of test-all that test leaves out
+	@+$(PHASE) "make $@" $(SUBMAKE) extended-phases
+
+standard-phases:
+	@+$(PHASE) "installing bubblewrap" $(SUBMAKE) sandbox
+	@+$(SUBMAKE) standard-parallel $(if $(SELECTION),,--jobs 3 $(LINTERS))
+	@$(call realtime_tests,standard,--tier standard)
+
 ifeq ($(SELECTION),)
-	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS) compile-tests
+# These tests mostly compute, and the linters run beside them.
+standard-parallel: DEFAULT_WORKERS := 3
+standard-parallel: compile-tests
 endif
-	$(call run_tests,--tier quick --tier standard)
+standard-parallel:
+	@$(call parallel_tests,standard,--tier standard)
 
-# The type checker leaves one core idle. Without this step, all workers would compile the same files at the same time.
-compile-tests:  ## the part of test that compiles the tests
-	@$(BIN)/python -m pytest --collect-only --tier quick >/dev/null || true  # The real run reports any error.
+extended-phases:
+	@+$(SUBMAKE) compile-tests TIER=extended & $(PHASE) "installing programs" $(SUBMAKE) tools; wait
+	@$(call parallel_tests,extended,--tier extended)
+	@$(call realtime_tests,extended,--tier extended)
 
-test-all: test  ## run everything that CI runs
-	@$(MAKE) --no-print-directory test-extended
-
-test-extended: tools  ## run the part of test-all that test leaves out
-	$(call run_tests,--tier extended)
+# Without this step, all workers would compile the same files at the same time. The real run reports any error.
+TIER := standard
+compile-tests:
+	@DS101_FAILURES= $(BIN)/python -m pytest --collect-only -qq --tier $(TIER) $(SELECTION) >/dev/null 2>&1 || true
 
 # Some files of soak tests take much longer than others, so idle workers take over part of a file.
 SOAK := --soak --dist worksteal --seed $(SEED) --hypothesis-seed $(SEED) $(if $(SHARD),--shard $(SHARD))
 
-soak: tools  ## run a seeded sample of the long repetitions, in under two hours: make soak SEED=7
-	$(call run_tests,$(SOAK) --sample)
+soak: install  ## run a seeded sample of the long repetitions, in under two hours: make soak SEED=7
+	@+$(PHASE) "make $@" $(SUBMAKE) soak-phases SOAK_SAMPLE=--sample
 
-soak-all: tools  ## run every test with all of its repetitions, in about a day: make soak-all SHARD=1/12
-	$(call run_tests,$(SOAK))
+soak-all: install  ## run every test with all of its repetitions, in about a day: make soak-all SHARD=1/12
+	@+$(PHASE) "make $@" $(SUBMAKE) soak-phases
+
+soak-phases:
+	@+$(PHASE) "installing programs" $(SUBMAKE) tools
+	@$(call parallel_tests,soak,$(SOAK) $(SOAK_SAMPLE))
+	@$(call realtime_tests,soak,$(SOAK) $(SOAK_SAMPLE))
 
 grade: install  ## grade the submissions for a lab: make grade LAB=lab01
 	@$(BIN)/ds101 grade $(LAB)
@@ -82,19 +101,19 @@ record-behavior: install  ## the part of record that runs the sample programs
 	PYTHONPATH="$(or $(LIBRARY),.)" $(BIN)/python tests/project/compatibility/behavior.py
 
 lint: install  ## check style, formatting, types and imports, and that the notebooks match their sources
-	@$(MAKE) --no-print-directory --jobs 2 $(LINTERS)
+	@+$(PHASE) "make $@" $(SUBMAKE) --jobs 2 $(LINTERS)
 
 lint-types:  ## the part of lint that checks types
-	$(BIN)/mypy
+	@$(PHASE) mypy $(BIN)/mypy
 
 lint-style:  ## the rest of lint
-	$(BIN)/ruff check
-	$(BIN)/python .ci/explicit_encoding.py
-	$(BIN)/ruff format --check
-	$(BIN)/lint-imports --no-logo
-	sh .ci/javascript
-	$(BIN)/check-jsonschema --builtin-schema vendor.github-workflows .github/workflows/*.yml
-	$(BIN)/ds101 notebooks --check
+	@$(PHASE) "ruff check" $(BIN)/ruff check
+	@$(PHASE) "explicit encodings" $(BIN)/python .ci/explicit_encoding.py
+	@$(PHASE) "ruff format" $(BIN)/ruff format --check
+	@$(PHASE) lint-imports $(BIN)/lint-imports --no-logo
+	@$(PHASE) Biome sh .ci/javascript
+	@$(PHASE) "workflow schemas" $(BIN)/check-jsonschema --builtin-schema vendor.github-workflows .github/workflows/*.yml
+	@$(PHASE) "ds101 notebooks --check" $(BIN)/ds101 notebooks --check
 
 notebooks: install  ## rebuild the notebooks that are out of date
 	$(BIN)/ds101 notebooks
@@ -130,11 +149,13 @@ bench: install sandbox  ## run the benchmarks against their peers
 lock: install  ## upgrade the dependencies and rewrite the lock files
 	$(LOCK) --all-extras --upgrade --output-file requirements.lock
 	@cp requirements.lock requirements-student.lock  # uv keeps the versions that are already in the output file
-	echo hatchling | $(LOCK) --extra student --output-file requirements-student.lock -
+	printf '%s\n' hatchling uv | $(LOCK) --extra student --output-file requirements-student.lock -
 	@cp requirements.lock requirements-hub.lock
-	printf '%s\n' hatchling jupyterhub nbgrader | $(LOCK) --extra student --output-file requirements-hub.lock -
+	printf '%s\n' hatchling jupyterhub nbgrader uv | $(LOCK) --extra student --output-file requirements-hub.lock -
 
-tools: browser sandbox proxy pythons wine servers  ## install the programs that test-all needs
+tools: browser sandbox proxy pythons wine servers utilities  ## install the programs that test-all needs
+
+utilities:
 	@sh .ci/programs ip:iproute2 nc:netcat-openbsd npm:npm openssl:openssl
 
 browser: install  ## install Chromium for the browser tests
