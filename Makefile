@@ -15,7 +15,7 @@ help:  ## list the targets
 start:  ## open the course in JupyterLab
 	@$(PYTHON) start.py
 
-install::  ## create the virtual environment
+install::  ## install all packages into the virtual environment
 	@$(PYTHON) start.py --install
 
 clean:  ## remove the environments and tool caches

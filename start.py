@@ -1,13 +1,14 @@
 """Install ds101 in this folder and open the course. Only Python is required.
 
-    python3 start.py              install any missing packages into .venv, and open the course in JupyterLab
-    python3 start.py --install    install only
+    python3 start.py              install what a student needs into .venv, and open the course in JupyterLab
+    python3 start.py --install    install everything, including a clone's tools for grading and testing, and exit
 
 On Windows, run `py start.py`. All other options, such as `--no-browser`, are passed to JupyterLab.
 
 This file avoids recent syntax, so that a Python version that is too old for ds101 can still run it and explain why.
 """
 
+import ast
 import hashlib
 import os
 import re
@@ -23,18 +24,26 @@ from pathlib import Path
 OLDEST, NEWEST = (3, 11), (3, 15)
 HERE = Path(__file__).resolve().parent
 LOCK = HERE / "requirements.lock"
+STUDENT_LOCK = HERE / "requirements-student.lock"  # A bundle has only the other lock file.
 VENV = HERE / ".venv"
 PYTHON = VENV / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
-STAMP = VENV / "ready"  # This file is written last, and identifies the lock file that was installed.
+SCRATCH = VENV / "installing"  # uv's cache is here, so that even a killed installation leaves nothing elsewhere.
+# This file has the digest of the lock file that was installed, or UNFINISHED. A student's environment adds a prefix.
+STAMP = VENV / "ready"
+STUDENT_PREFIX = "student "
+UNFINISHED = "unfinished"
+# These are the same as in ds101/student_copy/start.py, which cannot be imported before the installation.
+TEACHING_FILES = ("my_course.py", "deadlines.csv", "gradebook.db", "grading_secret", "submitted", "dist")
 SETTINGS = "jupyter/labconfig/default_setting_overrides.json"
 PACKAGES = [name for name in ("ds101", "autograder") if (HERE / name).is_dir()]
 SITE_PACKAGES = "Lib/site-packages" if os.name == "nt" else "lib/python*/site-packages"
-MEGABYTES = 1200 if (HERE / "autograder").is_dir() else 420  # The student bundle needs less disk space.
+STUDENT_MEGABYTES = 450
+FULL_MEGABYTES = 1100 if STUDENT_LOCK.exists() else 550
 RECOMMENDED = "3.13"  # Every locked package has a wheel for this Python on the common systems.
 RESUME = "Fix the problem, and run this command again to resume."
 # What a failure's text may contain, and what to do about it. The first match counts.
 ADVICE = {
-    r"No space left|not enough space|Disk quota": f"The disk is full. Free up about {MEGABYTES} MB.",
+    r"No space left|not enough space|Disk quota": f"The disk is full. ds101 needs up to {FULL_MEGABYTES} MB.",
     r"Long Path|WinError 206": "This folder's path is too long for Windows. Move it to a short one, such as C:\\ds101.",
     r"Permission denied|Access is denied|WinError (5|32)\b|Read-only file system": (
         "A file is in use or is not writable. Close JupyterLab, and keep this folder inside your home folder."
@@ -45,6 +54,27 @@ ADVICE = {
     ),
 }
 BUILD_FAILURE = r"Failed (building|to build)|metadata-generation-failed|subprocess-exited-with-error"
+UV_ENTRY = re.compile(r"^uv==.*?(?=^\S|\Z)", re.MULTILINE | re.DOTALL)
+# uv does not read pip's settings. These have an equivalent variable, given with its separator if it is a list.
+UV_EQUIVALENTS = {
+    "cert": ("SSL_CERT_FILE", ""),
+    "constraint": ("UV_CONSTRAINT", " "),
+    "default-timeout": ("UV_HTTP_TIMEOUT", ""),
+    "extra-index-url": ("UV_EXTRA_INDEX_URL", " "),
+    "find-links": ("UV_FIND_LINKS", ","),
+    "retries": ("UV_HTTP_RETRIES", ""),
+    "timeout": ("UV_HTTP_TIMEOUT", ""),
+}
+# These affect neither what is installed here nor where it comes from. With any other setting, pip does the work.
+IRRELEVANT_SETTINGS = (
+    "break-system-packages", "cache-dir", "disable-pip-version-check", "no-cache-dir", "no-color", "no-input",
+    "no-python-version-warning", "no-warn-script-location", "progress-bar", "quiet", "require-virtualenv",
+    "root-user-action", "verbose",
+)  # fmt: skip
+PIP_INSTALL = [str(PYTHON), "-m", "pip", "install", "--disable-pip-version-check", "--no-cache-dir", "--no-compile"]
+# The lock file is complete. An installer that resolved dependencies itself could pick a newer version, and fail.
+LOCKED = ["--require-hashes", "--no-deps", "-r"]
+EDITABLE = ["--quiet", "--no-deps", "--no-build-isolation", "--editable", str(HERE)]
 LOADER = """# start.py wrote this file, which loads the package from the course's folder without a .pth file.
 import importlib.machinery
 import importlib.util
@@ -73,7 +103,7 @@ def main(*options: str) -> None:
     if not OLDEST <= sys.version_info[:2] <= NEWEST:
         sys.exit(unsupported_python_message())
     try:
-        prepare()
+        prepare(full="--install" in options or needs_everything())
     except KeyboardInterrupt:
         sys.exit("\nInterrupted. Run this command again to resume the installation.")
     except OSError as error:
@@ -95,23 +125,51 @@ def unsupported_python_message() -> str:
     return f"ds101 needs Python {supported}, but this is Python {current}. {advice}"
 
 
-def prepare() -> None:
+def read_stamp() -> str:
+    return STAMP.read_text(encoding="utf-8") if STAMP.exists() else ""
+
+
+def needs_everything() -> bool:
+    """Return whether this is an instructor's clone, or a full installation was made or begun here before."""
+    stamp = read_stamp()
+    if stamp and not stamp.startswith(STUDENT_PREFIX):
+        return True
+    return (HERE / "solutions").is_dir() and any((HERE / name).exists() for name in TEACHING_FILES)
+
+
+def prepare(full: bool) -> None:
     """Create the virtual environment if it is missing or broken, and install the lock file if it has changed."""
     if VENV.is_symlink():
         return  # An environment that lives elsewhere is managed by the user.
+    if not full:
+        # A student's packages are compiled on first use. With this variable, every kernel would compile them again.
+        os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     if VENV.exists() and not environment_works():
-        print("The environment in .venv no longer works, because this folder was moved or its Python was removed.")
-        print("Recreating it. Your own files are not affected.")
+        if not read_stamp().endswith(UNFINISHED):
+            print("The environment in .venv no longer works, because this folder was moved or its Python was removed.")
+            print("Recreating it. Your own files are not affected.")
         shutil.rmtree(str(VENV))
+    prefix = "" if full else STUDENT_PREFIX
     if not VENV.exists():
-        print(f"Installing ds101 into .venv: about {MEGABYTES} MB. This one-time step takes a few minutes.", flush=True)
+        size = FULL_MEGABYTES if full else STUDENT_MEGABYTES
+        print(f"Installing ds101 into .venv: about {size} MB. This one-time step can take a few minutes.", flush=True)
+        write_atomically(STAMP, prefix + UNFINISHED)
         # sys.executable may belong to the environment that was just removed.
         python = getattr(sys, "_base_executable", sys.executable)
         run([python, "-m", "venv", str(VENV)])
-    digest = hashlib.sha256(LOCK.read_bytes() + (HERE / "pyproject.toml").read_bytes()).hexdigest()
-    if not STAMP.exists() or STAMP.read_text(encoding="utf-8") != digest:
-        install()
-        write_atomically(STAMP, digest)
+    lock = STUDENT_LOCK if STUDENT_LOCK.exists() and not full else LOCK
+    digest = hashlib.sha256(lock.read_bytes() + (HERE / "pyproject.toml").read_bytes()).hexdigest()
+    previous = read_stamp()
+    if previous != prefix + digest:
+        write_atomically(STAMP, prefix + UNFINISHED)
+        packages = installed_packages()
+        try:
+            install(lock, full)
+        except InstallationError:
+            if packages and installed_packages() == packages:  # A student who is offline can still open the course.
+                write_atomically(STAMP, previous)
+            raise
+        write_atomically(STAMP, prefix + digest)
     if import_problem():
         write_loaders()
         problem = import_problem()
@@ -150,7 +208,8 @@ def environment_works() -> bool:
     except OSError:
         return False
     created_here = any(line.startswith("command = ") and line.endswith(f" {VENV}") for line in lines)
-    return created_here and can_run([str(PYTHON)], "import pip")
+    has_pip = any(VENV.glob(f"{SITE_PACKAGES}/pip-*.dist-info/INSTALLER"))  # An interruption can leave half of it.
+    return created_here and has_pip and can_run([str(PYTHON)], "import pip")
 
 
 def can_run(python: "list[str]", code: str) -> bool:
@@ -162,27 +221,122 @@ def can_run(python: "list[str]", code: str) -> bool:
     return True
 
 
-def install() -> None:
-    """Install the locked packages and this project, and keep any other packages in the environment.
-
-    The lock file is complete, so pip runs with `--no-deps`. If pip resolved dependencies itself, it could pick a newer
-    version than the lock file allows, and fail.
-    """
-    pip = [str(PYTHON), "-m", "pip", "install", "--disable-pip-version-check"]
-    run_with_progress([*pip, "--require-hashes", "--no-deps", "-r", str(LOCK)])
-    run([*pip, "--quiet", "--no-deps", "--no-build-isolation", "--editable", str(HERE)])
+def install(lock: Path, full: bool) -> None:
+    """Install the locked packages and this project, and keep any other packages in the environment."""
+    requirements = lock.read_text(encoding="utf-8")
+    clean_up()
+    try:
+        if not install_with_uv(lock):
+            clean_up()
+            if not (full and STUDENT_LOCK.exists()):  # Only maintainers need uv itself, and it may be unavailable.
+                requirements = UV_ENTRY.sub("", requirements)
+            install_with_pip(requirements)
+    finally:
+        clean_up()
     if sys.platform in ("darwin", "win32"):  # Only grading needs the .pth file, and it runs on Linux.
         write_loaders()
-    # Compile now, because a grading sandbox cannot cache bytecode.
-    run([str(PYTHON), "-m", "compileall", "-q", *(str(HERE / name) for name in PACKAGES)])
+    if full:  # A grading sandbox cannot cache bytecode, and neither can the users of a hub.
+        print("Compiling the packages.", flush=True)
+        compile_folders(*VENV.glob(SITE_PACKAGES), *(HERE / name for name in PACKAGES))
+    else:
+        compile_folders(HERE / "ds101")
     # Apply our settings, such as no news prompt and no update check, even when JupyterLab is started directly.
     write_atomically(VENV / "etc" / SETTINGS, (HERE / "ds101" / SETTINGS).read_text(encoding="utf-8"))
 
 
-def start_process(command: "list[str]", folder: "Path | None" = None) -> "subprocess.Popen[str]":
-    """Start a Python process with both of its output streams in one pipe."""
+def installed_packages() -> "set[Path]":
+    """Return the metadata folder of each package in the environment."""
+    return set(VENV.glob(f"{SITE_PACKAGES}/*.dist-info"))
+
+
+def clean_up() -> None:
+    """Remove uv's files, and the metadata of any partly copied package, which would otherwise count as installed."""
+    shutil.rmtree(str(SCRATCH), ignore_errors=True)
+    with suppress(OSError):
+        (VENV / ".lock").unlink()  # uv lets all users write to this file.
+    for folder in installed_packages():
+        record = folder / "RECORD"
+        files = record.read_bytes().replace(b"\\", b"/") if record.exists() else b""
+        # As their last step, both pip and uv add this entry to the list of files that came with the wheel.
+        if f"{folder.name}/INSTALLER,".encode() not in files or not (folder / "METADATA").exists():
+            shutil.rmtree(str(folder))
+
+
+def install_with_uv(lock: Path) -> bool:
+    """Install uv with pip, and everything else with uv, which is much faster. Return whether that worked."""
+    entry = UV_ENTRY.search(lock.read_text(encoding="utf-8"))
+    variables = uv_variables() if entry else None
+    if not entry or not variables:
+        return False
+    print("Installing the packages with uv.", flush=True)
+    write_atomically(SCRATCH / "uv.txt", entry.group())
+    uv = [str(PYTHON.with_name("uv")), "pip", "install", "--python", str(PYTHON), "--no-config", "--color", "never"]
+    # Like pip, look in every index. That is safe here, because the hashes are verified.
+    uv += ["--index-strategy", "unsafe-best-match", "--cache-dir", str(SCRATCH / "cache")]
+    try:
+        run_uv_step([*PIP_INSTALL, "--only-binary", ":all:", *LOCKED, str(SCRATCH / "uv.txt")])
+        run_uv_step([*uv, *LOCKED, str(lock)], variables)
+        run_uv_step([*uv, "--reinstall-package", "ds101", *EDITABLE], variables)
+    except (OSError, subprocess.CalledProcessError):
+        print("uv could not install the packages, so pip will install them instead.", flush=True)
+        return False
+    return True
+
+
+def uv_variables() -> "dict[str, str] | None":
+    """Return the environment variables with which uv follows the user's pip settings, or None if it cannot."""
+    with start_process([str(PYTHON), "-m", "pip", "config", "list"], variables=dict(os.environ, PIP_QUIET="0")) as pip:
+        listing = pip.communicate()[0]
+    if ":env:.quiet=" not in listing:  # pip failed, or one of its settings hides the others.
+        return None
+    # The user's own uv settings are meant for other projects.
+    variables = {name: value for name, value in os.environ.items() if not name.startswith("UV_")}
+    for section in "global", "install", ":env:":  # Later sections take precedence, and pip ignores empty values.
+        for name, quoted in re.findall(rf"^{section}\.(.+?)=(['\"].+['\"])$", listing, re.MULTILINE):
+            if name in UV_EQUIVALENTS:
+                variable, separator = UV_EQUIVALENTS[name]
+                value = ast.literal_eval(quoted)
+                variables[variable] = separator.join(value.split()) if separator else value
+            elif name not in IRRELEVANT_SETTINGS:
+                print(f"Installing the packages with pip, because uv would ignore its setting {name}.", flush=True)
+                return None
+    certificates = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
+    if certificates:  # pip prefers these variables to its own setting.
+        variables["SSL_CERT_FILE"] = certificates
+    return variables
+
+
+def run_uv_step(command: "list[str]", variables: "dict[str, str] | None" = None) -> None:
+    """Run a command and show its progress. Its errors are not shown, because pip will try again and report its own."""
+    status = Status()
+    with start_process(command, variables=variables) as step:
+        try:
+            for line in step.stdout or ():
+                if line.strip().startswith(("Download", "Prepared", "Installed")):
+                    status.show(line.strip())
+        except KeyboardInterrupt:  # uv must have stopped before its files are removed.
+            step.kill()
+            step.wait()
+            raise
+    status.clear()
+    if step.returncode:
+        raise subprocess.CalledProcessError(step.returncode, command)
+
+
+def compile_folders(*folders: Path) -> None:
+    """Write any missing bytecode. Like pip, skip invalid files, which some packages contain as templates."""
+    code = "import compileall\nfor folder in {!a}: compileall.compile_dir(folder, quiet=2, workers={})"
+    names = [str(folder) for folder in folders]
+    if not can_run([str(PYTHON)], code.format(names, min(os.cpu_count() or 1, 8))):
+        run([str(PYTHON), "-c", code.format(names, 1)])  # Some containers cannot run a process pool.
+
+
+def start_process(
+    command: "list[str]", folder: "Path | None" = None, variables: "dict[str, str] | None" = None
+) -> "subprocess.Popen[str]":
+    """Start a process with both of its output streams in one pipe."""
     # By default, Python on Windows writes to a pipe in the ANSI code page, and a compiler may do so anyway.
-    environment = dict(os.environ, PYTHONIOENCODING="utf-8")
+    environment = dict(variables or os.environ, PYTHONIOENCODING="utf-8")
     return subprocess.Popen(
         command,
         cwd=folder,
@@ -224,12 +378,13 @@ def advice_on_python() -> str:
     )
 
 
-def run_with_progress(command: "list[str]") -> None:
-    """Run pip on the lock file and show its progress. If pip fails, print the end of its output."""
-    lock = LOCK.read_text(encoding="utf-8").splitlines()
+def install_with_pip(requirements: str) -> None:
+    """Install the requirements and this project, and show the progress. If pip fails, print the end of its output."""
+    write_atomically(SCRATCH / "requirements.txt", requirements)
+    lock = requirements.splitlines()
     packages = [number for number, line in enumerate(lock, start=1) if "==" in line]
     output, package, status, done = [""], "", Status(), threading.Event()
-    with start_process(command) as pip:
+    with start_process([*PIP_INSTALL, *LOCKED, str(SCRATCH / "requirements.txt")]) as pip:
         for line in pip.stdout or ():
             output.append(line)
             line_reference = re.search(r"\(line (\d+)\)", line)
@@ -249,19 +404,20 @@ def run_with_progress(command: "list[str]") -> None:
         print(*output[-12:], sep="")
         text = "".join(output)
         if re.search(BUILD_FAILURE, text) and not re.search("|".join(ADVICE), "".join(output[-40:])):
-            if not STAMP.exists():  # Otherwise, the next Python would reuse this unfinished environment.
+            # The next Python must not reuse an environment that was never finished.
+            if not (VENV / "etc" / SETTINGS).exists():
                 shutil.rmtree(str(VENV), ignore_errors=True)
             raise InstallationError(advice_on_python())
         raise InstallationError(advice_for(text))
+    run([*PIP_INSTALL, *EDITABLE])
 
 
 def show_install_count(total: int, status: "Status", done: threading.Event) -> None:
     """Show how many packages have been installed. pip prints nothing in this phase, which takes half of the time."""
     began = time.time()
-    pattern = f"{SITE_PACKAGES}/*.dist-info"
     while not done.wait(0.5):
         with suppress(OSError):  # A package that is being replaced may disappear during the scan.
-            installed = [path for path in VENV.glob(pattern) if path.stat().st_mtime >= began]
+            installed = [path for path in installed_packages() if path.stat().st_mtime >= began]
             status.show(f"Installing {len(installed)} of {total}" if len(installed) < total else "Finishing")
 
 

@@ -6,16 +6,28 @@ therefore suggest a command that looks them up, or that looks up a name that was
 
 from __future__ import annotations
 
+import os
 import re
+import sys
 from contextlib import suppress
 from importlib.metadata import PackageNotFoundError, requires
+from pathlib import Path
 
+ROOT = Path(__file__).parents[1]
 NO_INSTRUCTOR_PACKAGE = (
     "This is an instructor command, which needs the ds101-instructor package. It is not on PyPI. Install it together "
     "with ds101, from their two wheel files or from the git repository at URL:\n"
     '  python -m pip install "ds101 @ git+URL" "ds101-instructor @ git+URL#subdirectory=autograder"'
 )
 PACKAGE_OF_MODULE = {"PIL": "pillow", "markdown_it": "markdown-it-py", "yaml": "pyyaml", "zmq": "pyzmq"}
+
+
+def full_installation_advice() -> str:
+    """Return how to add all packages to the environment that a clone's start.py made, or an empty string elsewhere."""
+    if (ROOT / "solutions").is_dir() and Path(sys.prefix).resolve() == ROOT.resolve() / ".venv":
+        python = "py" if os.name == "nt" else "python3"
+        return f"Run `{python} start.py --install` in {ROOT}."
+    return ""
 
 
 def missing_module_message(module: str, *, in_clone: bool = False) -> str:
@@ -25,7 +37,8 @@ def missing_module_message(module: str, *, in_clone: bool = False) -> str:
         return NO_INSTRUCTOR_PACKAGE
     problem = f"This command needs {module}, which is not installed."
     if in_clone:
-        return f'{problem} Run `make install` or `pip install -e ".[student,instructor,dev]"`.'
+        advice = full_installation_advice() or f'Run `python -m pip install -e ".[student,instructor,dev]"` in {ROOT}.'
+        return f"{problem} {advice}"
     if requirement := _requirement(PACKAGE_OF_MODULE.get(top_level, top_level.replace("_", "-").lower())):
         return f'{problem} Run `python -m pip install "{requirement}"`.'
     return f"{problem} Install the package that provides it, or repeat the command with which you installed ds101."

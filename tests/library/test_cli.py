@@ -72,7 +72,7 @@ def test_the_error_for_an_unknown_notebook_lists_the_available_ones():
         (Ds101Error("Do this instead."), "Do this instead."),
         (
             ModuleNotFoundError(name="jupytext"),
-            "This command needs jupytext, which is not installed. Run `make install`",
+            "This command needs jupytext, which is not installed. Run `py",
         ),
     ],
 )

@@ -1,6 +1,7 @@
 """Commands say how to install what they lack, and never send pip to an index for one of our own names."""
 
 import re
+import sys
 from types import SimpleNamespace
 
 import pytest
@@ -37,6 +38,14 @@ def test_the_package_of_a_missing_module_is_named_with_its_versions(module, pack
 @pytest.mark.parametrize("module", ["ds101.gone", "autograder.gone", "unknown"])
 def test_the_name_of_a_package_is_never_guessed(module):
     assert "pip" not in missing_module_message(module)
+
+
+@pytest.mark.parametrize(("environment", "command"), [(".venv", "start.py --install`"), ("conda", "pip install -e")])
+def test_a_clone_gets_the_command_that_fills_the_running_environment(monkeypatch, tmp_path, environment, command):
+    (tmp_path / "solutions").mkdir()
+    monkeypatch.setattr("ds101.missing_packages.ROOT", tmp_path)
+    monkeypatch.setattr(sys, "prefix", str(tmp_path / environment))
+    assert command in missing_module_message("nbgrader", in_clone=True)
 
 
 def test_no_message_installs_our_packages_by_name():

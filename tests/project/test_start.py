@@ -7,6 +7,7 @@ import ast
 import hashlib
 import io
 import os
+import runpy
 import shutil
 import subprocess
 import sys
@@ -16,6 +17,8 @@ from pathlib import Path
 
 import pytest
 from paths import ROOT
+
+from ds101.student_copy.start import TEACHING_FILES
 
 SETTINGS = "ds101/jupyter/labconfig/default_setting_overrides.json"
 # A minimal build backend for the editable install. It replaces hatchling, which the stand-in's lock file lacks.
@@ -28,28 +31,40 @@ def build_editable(folder, settings=None, metadata=None):
         wheel.writestr("ds101.pth", str(pathlib.Path.cwd()))
         wheel.writestr("ds101-1.dist-info/METADATA", "Metadata-Version: 2.1\\nName: ds101\\nVersion: 1\\n")
         wheel.writestr("ds101-1.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n")
-        wheel.writestr("ds101-1.dist-info/RECORD", "")
+        wheel.writestr("ds101-1.dist-info/RECORD", "".join(path + ",,\\n" for path in wheel.namelist()))
     return name
 """
+# This runs the real uv. If the project has a file named "fault", it then runs that script too.
+UV_WRAPPER = """#!/bin/sh
+"{uv}" "$@" --offline || exit
+cd "$(dirname "$0")/../.."
+[ ! -e fault ] || . ./fault
+"""
+# This leaves a package as it is while uv is copying it: with the wheel's own metadata, but without all of its files.
+HALF_COPY = "rm fault; cd .venv/lib/*/site-packages; rm {0}.py {0}-1.dist-info/INSTALLER; : > {0}-1.dist-info/RECORD"
 
 
-def add_to_lock(project: Path, name: str) -> None:
-    """Build an empty package, and add it to the lock file."""
+def add_to_lock(project: Path, name: str, script: str = "") -> None:
+    """Build a package with an empty module and an optional script, and add it to the lock file."""
     wheel = project / "wheels" / f"{name}-1-py3-none-any.whl"
     wheel.parent.mkdir(exist_ok=True)
     with zipfile.ZipFile(wheel, "w") as archive:
         archive.writestr(f"{name}.py", "")
         archive.writestr(f"{name}-1.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n")
         archive.writestr(f"{name}-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
-        archive.writestr(f"{name}-1.dist-info/RECORD", "")
+        if script:
+            member = zipfile.ZipInfo(f"{name}-1.data/scripts/{name}")
+            member.external_attr = 0o100755 << 16
+            archive.writestr(member, script)
+        record = f"{name}-1.dist-info/RECORD"
+        archive.writestr(record, "".join(f"{path},,\n" for path in [*archive.namelist(), record]))
     with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
         lock.write(f"{name}==1 \\\n    --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n")
 
 
-@pytest.fixture(scope="module")
-def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Create and install a project whose `ds101` command prints its arguments."""
-    project = tmp_path_factory.mktemp("start") / "José's course"
+def create_project(folder: Path) -> Path:
+    """Create a project whose `ds101` command prints its arguments."""
+    project = folder / "José's course"
     (project / SETTINGS).parent.mkdir(parents=True)
     shutil.copy(ROOT / "start.py", project)
     shutil.copy(ROOT / SETTINGS, project / SETTINGS)
@@ -62,6 +77,13 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n', encoding="utf-8"
     )
     add_to_lock(project, "first")
+    return project
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return a project that pip has installed."""
+    project = create_project(tmp_path_factory.mktemp("start"))
     result = start(project, "--install")
     assert result.stderr == ""
     assert result.stdout.startswith("Installing ds101 into .venv: about ")
@@ -69,12 +91,12 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return project
 
 
-def start(project: Path, *options: str, python: str = sys.executable) -> subprocess.CompletedProcess[str]:
+def start(project: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:
     offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": (project / "wheels").as_uri(), "PIP_CONFIG_FILE": os.devnull}
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "MAKE"))}
     return subprocess.run(
-        [python, project / "start.py", *options],
-        cwd=project.parent, env=environment | offline, capture_output=True, text=True, check=False,
+        [sys.executable, project / "start.py", *options],
+        cwd=project.parent, env=environment | offline | variables, capture_output=True, text=True, check=False,
     )  # fmt: skip
 
 
@@ -198,6 +220,104 @@ def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(proje
     assert (moved / "labs/mine.txt").read_text(encoding="utf-8") == "a week's work"
     assert start(moved).stdout == "opened with ['start']\n"
     moved.rename(project)
+
+
+@pytest.mark.extended
+@pytest.mark.needs("posix")
+def test_a_students_environment_becomes_full_even_if_uv_is_killed_or_fails(tmp_path):
+    from uv import find_uv_bin
+
+    project = create_project(tmp_path)
+    lock = project / "requirements.lock"
+    add_to_lock(project, "uv", UV_WRAPPER.format(uv=find_uv_bin()))
+    # As a pip setting, this option would rule out uv. The indented copy is part of uv's own entry.
+    lock.write_bytes(lock.read_bytes() + b"    --no-index\n--no-index\n")
+    shutil.copy(lock, project / "requirements-student.lock")
+    add_to_lock(project, "grader")
+    variables = {"PIP_NO_INDEX": "", "XDG_CACHE_HOME": str(tmp_path / "cache"), "PYTHONDONTWRITEBYTECODE": "1"}
+
+    def files(pattern):
+        return list(project.glob(f".venv/lib/*/site-packages/{pattern}"))
+
+    assert "pip will install" not in start(project, **variables).stdout
+    assert files("first-1.dist-info/INSTALLER")[0].read_bytes() == b"uv"
+    assert files("__pycache__/first.*")
+    assert not files("__pycache__/uv.*")
+    assert not files("grader*")
+
+    # An upgrade that could not install anything leaves the student's environment usable.
+    wheel = project / "wheels/grader-1-py3-none-any.whl"
+    original = wheel.read_bytes()
+    with zipfile.ZipFile(wheel, "a") as archive:
+        archive.writestr("tampered.py", "")
+    assert "DO NOT MATCH THE HASHES" in start(project, "--install", **variables).stdout
+    assert start(project, **variables).stdout == "opened with ['start']\n"
+    wheel.write_bytes(original)
+
+    (project / "fault").write_text(HALF_COPY.format("grader") + "; kill -9 $PPID", encoding="utf-8")
+    assert start(project, "--install", **variables).returncode == -9
+    (project / "fault").write_text(HALF_COPY.format("first") + "; exit 1", encoding="utf-8")
+    assert "pip will install them instead" in start(project, **variables).stdout
+    assert files("__pycache__/grader.*")
+    assert files("__pycache__/uv.*")
+    assert start(project, **variables).stdout == "opened with ['start']\n"
+    assert not (project / ".venv/installing").exists()
+    assert not (tmp_path / "cache").exists()
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "expected"),
+    [
+        ("notes.txt", "", False),
+        (".venv/ready", "student unfinished", False),
+        (".venv/ready", "0" * 64, True),  # Earlier releases wrote only a digest, and always installed everything.
+        *((name, "", True) for name in TEACHING_FILES),
+    ],
+)
+def test_a_plain_start_installs_everything_for_an_instructor_or_a_full_environment(tmp_path, name, text, expected):
+    (tmp_path / "solutions").mkdir()
+    (tmp_path / ".venv").mkdir()
+    (tmp_path / name).write_text(text, encoding="utf-8")
+    assert runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))["needs_everything"]() == expected
+
+
+@pytest.fixture
+def uv_variables(project, tmp_path, monkeypatch):
+    """Return a function that translates the text of a pip configuration file."""
+
+    def translate(text):
+        (tmp_path / "pip.conf").write_text(text, encoding="utf-8")
+        return runpy.run_path(str(project / "start.py"))["uv_variables"]()
+
+    for name in list(os.environ):
+        if name.startswith("PIP_") or name.endswith("_CA_BUNDLE"):
+            monkeypatch.delenv(name)
+    monkeypatch.setenv("PIP_CONFIG_FILE", str(tmp_path / "pip.conf"))
+    monkeypatch.setenv("XDG_CONFIG_DIRS", str(tmp_path))
+    return translate
+
+
+@pytest.mark.extended
+def test_uv_gets_pips_settings_with_pips_precedence(uv_variables, monkeypatch):
+    if uv_variables("") is None:
+        pytest.skip("This computer's global pip settings rule out uv.")
+    monkeypatch.setenv("PIP_DEFAULT_TIMEOUT", "3")
+    monkeypatch.setenv("UV_INDEX_URL", "file:///other")
+    variables = uv_variables(
+        "[install]\ntimeout = 2\nfind-links = a\n  b\n"
+        "[global]\nfind-links = c\ncert = Ada's file.pem\nquiet = 1\n"
+        "[list]\nformat = json\n"
+    )
+    assert variables["UV_HTTP_TIMEOUT"] == "3"
+    assert variables["UV_FIND_LINKS"] == "a,b"
+    assert variables["SSL_CERT_FILE"] == "Ada's file.pem"
+    assert "UV_INDEX_URL" not in variables
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("text", ["[global]\nquiet = 1\nindex-url = file:///mirror", "[install]\nnew = 1", "invalid"])
+def test_uv_is_not_used_if_it_might_ignore_a_pip_setting(uv_variables, text):
+    assert uv_variables(text) is None
 
 
 @pytest.mark.subprocess

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ds101.errors import LaunchError
+from ds101.missing_packages import full_installation_advice
 
 CONDA_ENVIRONMENT = "ds101-servers"
 CONDA_PACKAGES = "--override-channels -c conda-forge etcd valkey-server postgresql"
@@ -111,6 +112,8 @@ class Product:
     def _library_advice(self) -> list[str]:
         if not self.library or find_spec(self.library):
             return []
+        if advice := full_installation_advice():
+            return [f"The Python clients are part of the full installation. {advice}"]
         command = shlex.join([sys.executable, "-m", "pip", "install", *CLIENT_LIBRARIES])
         return ["To install the Python clients, run this command in a terminal:", f"  {command}"]
 

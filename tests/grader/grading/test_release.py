@@ -91,7 +91,7 @@ def test_the_bundles_lock_file_has_only_the_student_packages(released: Path) -> 
     students, full = (set(re.findall(r"^[\w-]+(?:\[.*\])?==[\w.]+", lock, re.M)) for lock in locks)
     assert students < full, "The two lock files must pin the same versions. Run `make lock`."
     names = {pin.split("==")[0] for pin in students}
-    assert {"jupyterlab", "matplotlib", "hatchling"} <= names  # hatchling is needed to install the bundle itself.
+    assert {"jupyterlab", "matplotlib", "hatchling", "uv"} <= names  # The last two install the bundle.
     assert not names & {"nbgrader", "distributed", "pytest", "playwright"}
 
 

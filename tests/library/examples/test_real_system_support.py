@@ -172,10 +172,14 @@ class TestFindingPrograms:
 
     def test_one_message_names_everything_that_is_missing(self, install, monkeypatch):
         monkeypatch.setattr(programs, "find_spec", lambda _: None)
+        monkeypatch.setattr(programs, "full_installation_advice", lambda: "")
         with pytest.raises(LaunchError, match=r"(?s)not installed.*apt-get install.*pip install"):
             Valkey()
         install("redis-server", "echo Redis server v=7.0.15")
         with pytest.raises(LaunchError, match=r"(?s)a client for Redis 7\.0\.15.*pip install"):
+            Valkey()
+        monkeypatch.setattr(programs, "full_installation_advice", lambda: "Run `python3 start.py --install`.")
+        with pytest.raises(LaunchError, match=r"start\.py --install"):
             Valkey()
 
     def test_the_conda_environment_is_found_without_being_activated(self, install, tmp_path):
