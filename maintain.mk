@@ -14,7 +14,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 # Every phase runs even if an earlier one has failed, and the outermost phase lists the failures.
 PHASE := sh .ci/phase
-SUBMAKE := $(MAKE) --no-print-directory --keep-going --assume-old=install $(if $(AREA),AREA="$(AREA)") $(if $(LAB),LAB="$(LAB)")
+SUBMAKE := $(MAKE) --no-print-directory --keep-going $(if $(AREA),AREA="$(AREA)") $(if $(LAB),LAB="$(LAB)")
 
 # The slower tests spend more time waiting for processes than computing, so it takes four workers to keep two cores busy.
 DEFAULT_WORKERS := 4
@@ -163,7 +163,7 @@ browser: install  ## install Chromium for the browser tests
 	@# The tests are faster with the headless shell, but not every system has a package for it.
 	@sh .ci/programs chromium-headless-shell:chromium-headless-shell >/dev/null 2>&1 || true
 
-sandbox: install  ## install bubblewrap for grading and its tests
+sandbox:  ## install bubblewrap for grading and its tests
 	@[ "$$(uname)" != Linux ] || sh .ci/programs bwrap:bubblewrap
 
 proxy: install  ## install JupyterHub's proxy into the environment, for the test of a real hub

@@ -18,12 +18,13 @@ pytest_plugins = [
     "tiers",
     "areas",
     "requirements",
-    "single_process",
+    "failure_list",
     "slowest_first",
     "full_stack",
     "browser_fixtures",
     "installed",
 ]
+collect_ignore = ["samples"]
 collect_ignore_glob = [] if sys.platform == "linux" else list(GRADING)
 # The machine may be busy, so Hypothesis must not fail a test for being slow.
 no_time_limits = settings(deadline=None, suppress_health_check=[HealthCheck.too_slow])

@@ -56,4 +56,4 @@ jobs:
           cache-dependency-path: requirements.lock
       - run: python -m pip install --require-hashes --no-deps --requirement requirements.lock
       - run: python -m pip install --no-deps --no-build-isolation --editable .
-      - run: python -m pytest --tier quick --tier standard -m "not notebook and not grading and not sandbox" ds101 tests
+      - run: python -m pytest --tier standard --slow -m "not notebook and not grading and not sandbox" ds101 tests

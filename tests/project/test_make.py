@@ -35,7 +35,7 @@ def test_make_start_uses_the_given_python():
 
 @pytest.mark.parametrize("target", ["install", "quick", "test", "test-all", "soak", "notebooks", "browser"])
 def test_the_main_targets_install_the_environment_first(target):
-    assert make("--dry-run", "--assume-old=.venv", target).stdout.startswith("python3 start.py --install\n")
+    assert make("--dry-run", target).stdout.startswith("python3 start.py --install\n")
 
 
 def pytest_selections(*arguments: str) -> list[tuple[set[str], str]]:
@@ -63,7 +63,7 @@ def test_an_area_or_a_lab_is_tested_without_the_linters(variable, option):
 
 
 def test_ci_runs_all_of_make_test_all():
-    targets = re.findall(r"^make (\S+)$", (ROOT / ".ci/run").read_text(encoding="utf-8"), re.MULTILINE)
+    targets = re.findall(r"^sh .* make (\S+)$", (ROOT / ".ci/run").read_text(encoding="utf-8"), re.MULTILINE)
     assert targets[0] == "test"
     assert pytest_selections(*targets) == pytest_selections("test-all")
 
@@ -82,6 +82,42 @@ def test_a_soak_passes_its_seed_to_the_tests(target, is_sampled):
     for command in (parallel, realtime):
         assert values_of("--seed", command) == values_of("--hypothesis-seed", command) == ["42"]
         assert ("--sample" in command) == is_sampled
+
+
+def run_with_stubs(folder: Path, command: str, failing: str) -> subprocess.CompletedProcess[str]:
+    """Run a command in a copy of the build files. Every tool is a stub that fails if it matches a shell pattern."""
+    shutil.copytree(ROOT / ".ci", folder / ".ci")
+    for name in ("Makefile", "maintain.mk"):
+        shutil.copy(ROOT / name, folder)
+    (folder / ".venv/bin").mkdir(parents=True)
+    tools = ("python", "pytest", "mypy", "ruff", "lint-imports", "check-jsonschema", "ds101", "configurable-http-proxy")
+    for name in (".ci/programs", ".ci/javascript", *(f".venv/bin/{tool}" for tool in tools)):
+        (folder / name).write_text(f'#!/bin/sh\ncase "$0 $*" in {failing}) exit 1;; esac\n', encoding="utf-8")
+        (folder / name).chmod(0o755)
+    environment = {"PATH": os.environ["PATH"], "PYTHON": "true"}
+    return subprocess.run(command.split(), cwd=folder, env=environment, capture_output=True, text=True)
+
+
+def failed_phases(result: subprocess.CompletedProcess[str]) -> list[str]:
+    return re.findall(r"  (.*) \(exit status", result.stdout.rpartition("Failures in ")[2])
+
+
+@pytest.mark.parametrize("command", ["sh .ci/run", "make test-all"])
+def test_every_phase_runs_after_a_failure_and_all_failures_are_listed_last(tmp_path, command):
+    result = run_with_stubs(tmp_path, command, "*")
+    tests = {f"{tier} {kind}" for tier in DEFAULT_TIERS for kind in ("tests", "real-time tests")}
+    assert {"mypy", "ruff check", "ds101 notebooks --check", "installing programs", *tests} <= set(
+        failed_phases(result)
+    )
+    assert result.returncode != 0
+
+
+@pytest.mark.parametrize("command", ["sh .ci/run", "make test", "make quick", "make lint", "make lint-types"])
+@pytest.mark.parametrize(("failing", "listed"), [("nothing", []), ("*/mypy*", ["mypy"])])
+def test_a_run_fails_exactly_if_one_of_its_phases_does(tmp_path, command, failing, listed):
+    result = run_with_stubs(tmp_path, command, failing)
+    assert failed_phases(result) == listed
+    assert bool(result.returncode) == bool(listed)
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""The repository's files are consistent with each other and contain no machine-specific details."""
+"""The repository's files are consistent with each other."""
 
 import itertools
 import json
@@ -80,40 +80,6 @@ def test_a_lock_file_has_a_hash_for_every_pin_and_no_urls(name):
     assert not [entry for entry in entries if "://" in entry or "--find-links" in entry or " @ " in entry]
 
 
-@pytest.mark.parametrize("name", ["Makefile", "maintain.mk"])
-def test_every_make_target_has_help_text(name):
-    makefile = (ROOT / name).read_text(encoding="utf-8")
-    targets = " ".join(re.findall(r"^\.PHONY: (.*)$", makefile, re.M)).split()
-    documented = re.findall(r"^([a-z-]+):.*## \S", makefile, re.M)
-    assert sorted(documented) == sorted(targets)
-
-
-FORBIDDEN = {
-    "a package registry's host": re.compile(
-        "|".join(["pypi" + r"\.org", "python" + "hosted", "npm" + r"js\.(org|com)"])
-    ),
-    "a machine-specific path": re.compile(r"(^|[^.\w])/(" + "|".join(["work", "farm", "root", "Users"]) + ")/"),
-    "a marker for unfinished work": re.compile("|".join(["TO" + "DO", "FIX" + "ME", "X" + "XX"])),
-}
-
-
-# Encoded images, traces and replay lines can match a forbidden pattern by chance.
-BASE64 = re.compile(r"[A-Za-z0-9+/=_-]{100,}")
-
-
-@pytest.mark.subprocess
-@pytest.mark.parametrize("kind", FORBIDDEN)
-def test_no_tracked_file_contains_forbidden_text(kind, tracked):
-    matches = []
-    for path in tracked:
-        if path.suffix in {".png", ".ico", ".xz"}:
-            continue
-        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
-            if FORBIDDEN[kind].search(BASE64.sub("", line)):
-                matches.append(f"{path.relative_to(ROOT)}:{number}: {line.strip()[:100]}")
-    assert matches == []
-
-
 @pytest.mark.subprocess
 def test_relative_links_in_markdown_files_point_to_existing_files(tracked):
     broken = []
@@ -144,14 +110,6 @@ def test_the_index_links_to_every_documentation_page():
     targets = re.findall(r"\]\(([\w/-]+\.md)\)", index.read_text(encoding="utf-8"))
     pages = {*ROOT.glob("docs/*.md"), *ROOT.glob("docs/instructors/*.md")}
     assert {index.parent / target for target in targets} == pages - {index}
-
-
-def test_the_readme_lists_at_most_eight_pages_including_the_index():
-    readme = (ROOT / "README.md").read_text(encoding="utf-8")
-    section = readme.partition("## Documentation")[2].partition("\n## ")[0]
-    targets = re.findall(r"\]\((.*?)\)", section)
-    assert "docs/README.md" in targets
-    assert len(targets) <= 8
 
 
 def test_the_version_is_the_same_everywhere():

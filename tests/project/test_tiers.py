@@ -9,12 +9,14 @@ from collections import Counter
 
 import pytest
 from paths import ROOT
+from slow_list import all_rules
 
 pytestmark = pytest.mark.subprocess
 
-PLUGINS = ("tiers", "areas", "requirements", "single_process", "slowest_first", "full_stack")
+PLUGINS = ("tiers", "areas", "requirements", "failure_list", "slowest_first", "full_stack")
 ONE_OF_EACH = """
-    def test_quick(): pass
+    @pytest.mark.slow
+    def test_slow(): pass
 
     @pytest.mark.cluster
     def test_standard(): pass
@@ -58,11 +60,12 @@ def outcomes(result):
 @pytest.mark.parametrize(
     ("options", "selected"),
     [
-        ((), "quick standard realtime extended"),
-        (("--tier=quick",), "quick"),
+        ((), "slow standard realtime extended"),
+        (("--tier=standard",), "standard realtime"),
+        (("--tier=standard", "--slow"), "slow standard realtime"),
         (("--tier=standard", "-m", "realtime"), "realtime"),
-        (("--tier=extended",), "extended"),
-        (("--soak", "--shard=1/2"), "quick realtime soak"),
+        (("--tier=extended",), "slow extended"),
+        (("--soak", "--shard=1/2"), "slow realtime soak"),
         (("--soak", "--shard=2/2"), "standard extended"),
         (("--tier=extended", "-m", "realtime"), ""),
     ],
@@ -71,6 +74,43 @@ def test_options_select_tests_and_deselect_the_rest(run, options, selected):
     result = run(ONE_OF_EACH, *options)
     assert outcomes(result) == dict.fromkeys(selected.split(), "PASSED")
     assert result.returncode == 0
+
+
+def test_the_last_matching_line_of_the_slow_list_puts_each_test_in_one_tier(run, tmp_path):
+    (tmp_path / "tests").mkdir()
+    lines = "test_sample.py\n!test_sample.py::test_kept\ntest_sample.py::test_kept_out\n"
+    (tmp_path / "tests/slow.txt").write_text(lines, encoding="utf-8")
+    source = "def test_listed(): pass\ndef test_kept(): pass\ndef test_kept_out(): pass"
+    assert set(outcomes(run(source, "--tier=standard"))) == {"kept"}
+    assert set(outcomes(run(source, "--tier=extended"))) == {"listed", "kept_out"}
+    assert len(outcomes(run(source, "--tier=standard", "--area=project"))) == 3
+
+
+def test_a_file_of_slow_tests_is_not_even_imported(run, tmp_path):
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/slow.txt").write_text("test_sample.py\n", encoding="utf-8")
+    assert run("1 / 0", "--tier=standard").returncode == pytest.ExitCode.NO_TESTS_COLLECTED
+
+
+def test_every_line_of_the_slow_list_names_existing_tests():
+    for path, name, _ in all_rules(ROOT):
+        assert path.exists(), "Update tests/slow.txt."
+        if name:
+            assert f"def {name.partition('[')[0]}" in path.read_text(encoding="utf-8"), "Update tests/slow.txt."
+
+
+def test_failed_tests_are_added_to_the_list_of_failures(run, tmp_path, monkeypatch):
+    failures = tmp_path / "failures"
+    monkeypatch.setenv("DS101_FAILURES", str(failures))
+    source = """
+        import os
+
+        def test_hidden(): assert "DS101_FAILURES" not in os.environ
+        def test_bad(): assert False
+        def test_setup(missing): pass
+    """
+    run(source)
+    assert failures.read_text(encoding="utf-8") == "FAILED test_sample.py::test_bad\nERROR test_sample.py::test_setup\n"
 
 
 WITH_REPETITIONS = """
@@ -103,7 +143,6 @@ def test_a_sample_depends_only_on_its_seed_and_leaves_out_what_ci_runs(run):
 
 
 REPEATED_FOR_LABS = """
-    @pytest.mark.slow
     @pytest.mark.in_make_test("lab01")
     @pytest.mark.in_ci("lab01", "lab02")
     @pytest.mark.parametrize("lab", ["lab01", "lab02", "lab03"])
@@ -170,7 +209,7 @@ def test_a_marker_that_a_search_of_the_file_would_miss_is_refused(run):
         @getattr(pytest.mark, "extended")
         def test_hidden(): pass
     """
-    assert "write `pytest.mark.extended` in the test's own file" in run(source, "--tier=quick").stderr
+    assert "write `pytest.mark.extended` in the test's own file" in run(source, "--tier=standard").stderr
 
 
 @pytest.mark.needs("linux")
@@ -190,46 +229,18 @@ def test_only_a_listed_requirement_may_skip_a_test(run, ci, missing_program):
 
         @pytest.mark.needs("npm")
         def test_program(): pass
+
+        @pytest.mark.sandbox
+        def test_sandbox(): pass
     """
     expected = {"call": "FAILED", "marker": "ERROR", "met": "PASSED", "optional": "SKIPPED", "program": missing_program}
-    assert outcomes(run(source, ci=ci)) == expected
+    assert outcomes(run(source, ci=ci)) == expected | {"sandbox": missing_program}
 
 
 def test_a_file_may_not_skip_itself(run):
     result = run("pytest.importorskip('no_such_package')")
     assert "Unexpected skip" in result.stdout
     assert result.returncode != 0
-
-
-def test_a_quick_test_may_not_start_a_process(run):
-    source = """
-        import subprocess, sys
-        from ds101.processes import spawn
-
-        @pytest.mark.cluster
-        def test_marked(): spawn(int).wait()
-
-        def test_spawn(): spawn(int).wait()
-
-        def test_subprocess(): subprocess.run([sys.executable, "-c", ""])
-    """
-    assert outcomes(run(source)) == {"marked": "PASSED", "spawn": "FAILED", "subprocess": "FAILED"}
-
-
-def test_a_quick_test_is_not_blamed_for_a_thread_of_an_earlier_test(run):
-    source = """
-        import subprocess, sys, threading
-
-        has_begun = threading.Event()
-        thread = threading.Thread(target=lambda: has_begun.wait() and subprocess.run([sys.executable, "-c", ""]))
-
-        def test_earlier(): thread.start()
-
-        def test_later():
-            has_begun.set()
-            thread.join()
-    """
-    assert outcomes(run(source)) == {"earlier": "PASSED", "later": "PASSED"}
 
 
 def test_a_finalizer_fails_a_test_unless_it_only_found_the_stack_full(run):

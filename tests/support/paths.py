@@ -4,4 +4,5 @@ from pathlib import Path
 
 SUPPORT = Path(__file__).parent
 TESTS = SUPPORT.parent
+SAMPLES = TESTS / "samples"
 ROOT = TESTS.parent

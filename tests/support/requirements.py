@@ -145,7 +145,6 @@ REQUIREMENTS = {
     "pidfds": Requirement(pidfd_problem),
     "sock_diag": Requirement(sock_diag_problem),
     "kernel encryption": Requirement(kernel_encryption_problem, is_installed_in_ci=True),
-    "shared": condition((ROOT.parent / "shared").is_dir(), "sample files that are not part of the repository"),
     "bubblewrap": Requirement(sandbox_problem, is_installed_in_ci=True),
     "user namespaces": Requirement(user_namespace_problem),
     "a user for each sandbox": Requirement(own_user_problem),
@@ -205,6 +204,8 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_runtest_setup(item: pytest.Item) -> None:
     for marker in item.iter_markers("needs"):
         require(*marker.args)
+    if item.get_closest_marker("sandbox"):
+        require("bubblewrap")
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)

@@ -1,4 +1,4 @@
-"""A pytest plugin that assigns each test to a tier by its markers, and selects tiers, samples and shards.
+"""A pytest plugin that assigns each test to a tier and selects tiers, samples and shards.
 
 docs/recipes.md describes the tiers.
 """
@@ -13,6 +13,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
+import slow_list
 
 MARKERS = {
     "cluster": "starts real node processes",
@@ -20,7 +21,7 @@ MARKERS = {
     "notebook": "runs notebooks in separate kernels",
     "realtime": "depends on real time, so it runs when no other test does",
     "sandbox": "needs bubblewrap and may briefly use a lot of memory",
-    "slow": "runs in one process, but takes too long for `make quick`",
+    "slow": "takes a second or more, so `make test` runs it only with AREA or LAB",
     "subprocess": "starts any other process",
     "browser": "drives a real Chromium",
     "extended": "is expensive, or needs the network or root, so `make test` leaves it to `make test-all`",
@@ -29,18 +30,18 @@ MARKERS = {
     "in_ci(*cases)": "repeats for many cases, and CI leaves all but these to the soak tests",
     "sample(cases)": "has this many of its cases in the sample that `make soak` runs",
 }
-# A test belongs to the first tier for which it has a marker. A test without these markers is quick.
+# A test belongs to the first tier for which it has a marker. A test without these markers is standard.
 TIER_MARKERS = {
     "soak": ("soak",),
     "extended": ("browser", "extended"),
-    "standard": ("cluster", "grading", "notebook", "realtime", "sandbox", "slow", "subprocess"),
 }
 # These markers name a fixed part of a test's cases. The other cases belong to the given tier.
 TIERS_OF_OTHER_CASES = {"in_ci": "soak", "in_make_test": "extended"}
-DEFAULT_TIERS = ("quick", "standard", "extended")
+DEFAULT_TIERS = ("standard", "extended")
 # A run of only such tests does not import the files that never mention their markers.
-EXTENDED_MARKERS = (*TIER_MARKERS["extended"], "in_make_test")
+EXTENDED_MARKERS = (*TIER_MARKERS["extended"], "in_make_test", "slow")
 RARE_MARKERS = ("realtime", *EXTENDED_MARKERS)
+MARKS_WHOLE_FILE = re.compile(r"^pytestmark = (\[[^]]*)?pytest\.mark\.(browser|extended)\b", re.MULTILINE)
 SOAK_FIXTURES = frozenset({"count", "soak_seed"})
 GC_THRESHOLD = 20_000  # Long traces are many small objects that stay alive, so frequent collections free little.
 SAMPLED_CASES = 2  # The number of a test's cases in a sample, unless the test has the marker `sample` or `in_ci`.
@@ -49,6 +50,7 @@ SOAK_TIMEOUT = 7200  # seconds
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", action="append", choices=DEFAULT_TIERS, help="run only this tier; may be repeated")
+    parser.addoption("--slow", action="store_true", help="count the slow tests as standard, as --area and --lab do")
     parser.addoption("--soak", action="store_true", help="add the soak tests, and use the full repetition counts")
     parser.addoption("--sample", action="store_true", help="with --soak, run only a sample of the cases of each test")
     parser.addoption("--seed", type=int, default=1, help="the seed of the sample and of the soak tests' trials")
@@ -71,10 +73,16 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def tier_of(item: pytest.Item) -> str:
     if isinstance(item, pytest.DoctestItem):
-        return "standard"  # A doctest cannot have markers, and some of them start processes.
+        return "standard"  # A doctest cannot have markers.
     names = {marker.name for marker in item.iter_markers()}
     names.update(tier for name, tier in TIERS_OF_OTHER_CASES.items() if is_left_out_by(name, item))
-    return next((tier for tier, markers in TIER_MARKERS.items() if names.intersection(markers)), "quick")
+    if not keeps_slow_tests(item.config) and slow_list.is_slow(item):
+        names.add("extended")
+    return next((tier for tier, markers in TIER_MARKERS.items() if names.intersection(markers)), "standard")
+
+
+def keeps_slow_tests(config: pytest.Config) -> bool:
+    return any(config.getoption(option, None) for option in ("--slow", "--area", "--lab"))
 
 
 def is_left_out_by(name: str, item: pytest.Item) -> bool:
@@ -124,10 +132,14 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def may_have_selected_tests(path: Path, config: pytest.Config) -> bool:
-    if runs_only_realtime_tests(config):
-        return mentions(path, "realtime")
-    if selected_tiers(config) == {"extended"}:
-        return any(mentions(path, marker) for marker in EXTENDED_MARKERS)
+    if runs_only_realtime_tests(config) and not mentions(path, "realtime"):
+        return False
+    tiers, root = selected_tiers(config), config.rootpath
+    if tiers == {"extended"}:
+        return any(mentions(path, marker) for marker in EXTENDED_MARKERS) or slow_list.lists_any_test(root, path)
+    if tiers == {"standard"} and path.name.startswith("test_") and ">>>" not in source_of(path):
+        is_listed = not keeps_slow_tests(config) and slow_list.lists_every_test(root, path)
+        return not is_listed and not MARKS_WHOLE_FILE.search(source_of(path))
     # Unless a package is imported before its modules, pytest executes a module twice if the package imports it too.
     return path.name.startswith(("test_", "__init__")) or ">>>" in source_of(path)
 

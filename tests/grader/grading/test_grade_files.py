@@ -149,6 +149,7 @@ def test_dates_that_were_edited_in_formgrader_are_kept_and_reported(course: Cour
     assert (deadline_warnings(course), penalty()) == ([], "0")
 
 
+@pytest.mark.needs("git")
 def test_git_ignores_the_files_that_hold_student_data(tmp_path: Path) -> None:
     private = [
         "gradebook.csv", "worksheet.csv", "class.csv", "classroom_roster.csv", "Grades-DS101-Lab 1-77.csv", "gc.xls",

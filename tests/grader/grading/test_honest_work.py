@@ -10,6 +10,7 @@ import pytest
 from grading_course import LAB, ROOT, make_course, released
 from grading_course import solved as filled_in
 from nbformat import NotebookNode, v4
+from paths import SAMPLES
 
 from autograder.execute import close_judge_process, execute
 from autograder.grading.assignments.source import Source, open_source
@@ -213,10 +214,9 @@ def points(result: Result) -> dict[str, float | None]:
     return {grade.grade_id: grade.points for grade in result.grades}
 
 
-@pytest.mark.needs("shared")
 @pytest.mark.parametrize("name", ["import-on-top", "metadata-lost", "answer-in-cell-below"])
 def test_realistic_notebooks_keep_all_their_work(course: Course, source: Source, name: str) -> None:
-    path = ROOT.parent / "shared" / "inputs" / f"{name}.ipynb"
+    path = SAMPLES / "submissions" / f"{name}.ipynb"
     notebook_from_file = nbformat.from_dict(json.loads(path.read_text(encoding="utf-8")))
     submission = submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook_from_file})
     cells = {

@@ -9,8 +9,9 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
-from grading_course import LAB, ROOT, make_course, run, scores, submit
+from grading_course import LAB, make_course, run, scores, submit
 from nbgrader.api import Gradebook
+from paths import SAMPLES
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.deadlines import read_deadlines
@@ -109,14 +110,17 @@ def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: 
         export(course, "lab01", "blackboard")
 
 
-@pytest.mark.needs("shared")
 def test_a_realistic_archive_and_realistic_tables_are_read(course: Course) -> None:
-    inputs = ROOT.parent / "shared" / "inputs"
-    lines = list(collect(course, LAB, inputs / "moodle.zip"))
+    lines = list(collect(course, LAB, SAMPLES / "submissions/moodle.zip"))
     assert len(lines) == 11
     assert len(submissions(course.root / "submitted", LAB)) == 11
-    assert import_students(course, inputs / "students-excel-german.csv")[0] == "1 student, 1 new."
-    (course.root / "deadlines.csv").write_bytes((inputs / "deadlines-semicolons.csv").read_bytes())
+    german_excel = "id;last_name;first_name;email;lms_user_id\r\nbob;Bärtschi;Bob;bob@example.org;0013\r\n"
+    (course.root / "class.csv").write_bytes(german_excel.encode("cp1252"))
+    assert import_students(course, course.root / "class.csv")[0] == "1 student, 1 new."
+    (course.root / "deadlines.csv").write_bytes(
+        b"lab;student;due;timezone;grace_minutes;percent_per_day;most_percent\r\n"
+        b"lab01;;2026-10-12 23:59;Europe/Berlin;15;10;50\r\n"
+    )
     assert read_deadlines(course).rule(LAB, "") is not None
 
 

@@ -13,31 +13,39 @@ from ds101.labs.checking.export_solution import serialize_solution
 from ds101.labs.lab07.given import JOBS
 
 pytestmark = pytest.mark.subprocess
+NOT_FOR_SOLUTIONS = (
+    "ds101.cluster",
+    "ds101.debugger",
+    "ds101.draw",
+    "ds101.explorer",
+    "ds101.labs.stages",
+    "ds101.simulation",
+)
 SANDBOX = """
 import base64, sys
 import autograder.inside.__main__ as inside
 inside.import_for(sys.argv[1])
 before = {name for name in sys.modules if name.startswith("ds101")}
 inside.Solution(base64.b64decode(sys.stdin.read()), {}).describe()
-print(len(before), *sorted(name for name in sys.modules if name.startswith("ds101") and name not in before))
+print(",".join(before), *sorted(name for name in sys.modules if name.startswith("ds101") and name not in before))
 """
 
 
-def modules_for(lab: str, encoded_parts: str) -> tuple[int, list[str]]:
-    """Return the number of modules that a sandbox preloads, and the modules that it then imports for these parts."""
+def modules_for(lab: str, encoded_parts: str) -> tuple[set[str], list[str]]:
+    """Return the modules that a sandbox preloads, and the modules that it then imports for these parts."""
     command = [sys.executable, "-c", SANDBOX, lab]
     done = subprocess.run(command, cwd=ROOT, input=encoded_parts, capture_output=True, text=True, check=True)
     loaded, *later = done.stdout.split()
-    return int(loaded), later
+    return set(loaded.split(",")), later
 
 
 @pytest.mark.extended
 @pytest.mark.parametrize("lab", labs())
-def test_a_sandbox_preloads_what_solutions_need_and_little_else(lab: str) -> None:
+def test_a_sandbox_preloads_what_solutions_need_but_not_the_checks(lab: str) -> None:
     parts = {part.__name__: part for part in reference(lab)}
     loaded, later = modules_for(lab, serialize_solution(parts)["parts"])
     assert later == []
-    assert loaded < 70
+    assert loaded & {*NOT_FOR_SOLUTIONS, f"ds101.labs.{lab}.lab"} == set()
 
 
 def test_the_jobs_that_a_worker_receives_as_settings_do_not_import_the_harness() -> None:

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 from aimed_stage import LAB, PART, SITUATION, STAGE, TRIALS, aiming
-from paths import ROOT
+from paths import SAMPLES
 
 from autograder.mutants import correct_solutions, labs, reference
 from autograder.mutants.__main__ import main
@@ -17,7 +17,6 @@ from ds101.labs.specification import Effort, find_lab
 from ds101.labs.stages import stage_workers
 from ds101.labs.stages.aim import Reach
 
-SHARED = ROOT.parent / "shared" / "solutions" / "correct"
 SIMULATION = frozenset({"simulation"})
 WARNING = f"Only 0 of {TRIALS} trials reached their situation: {SITUATION}"
 
@@ -78,8 +77,8 @@ def test_the_command_fails_if_a_file_misses_a_situation(is_reached, status, tmp_
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())
 def test_every_aimed_stage_reaches_its_situation_with_every_correct_solution(lab, count):
-    shared = {path.name: path.read_text(encoding="utf-8") for path in sorted(SHARED.glob(f"{lab}_*.py"))}
-    solutions = correct_solutions(lab) | shared
+    samples = {path.name: path.read_text(encoding="utf-8") for path in sorted(SAMPLES.glob(f"correct/{lab}_*.py"))}
+    solutions = correct_solutions(lab) | samples
     pairs = [(name, stage) for name in solutions for stage in aimed_stages(lab)]
     Random(lab).shuffle(pairs)
     for name, stage in pairs[: count(1, len(pairs))]:

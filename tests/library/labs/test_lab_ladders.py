@@ -5,9 +5,9 @@ from itertools import pairwise
 
 import pytest
 from lab_notebooks import WITH_TASKS, released, solution, tasks_of
-from paths import ROOT
+from paths import SAMPLES
 
-from autograder.mutants import correct_solutions, designs, parts_of
+from autograder.mutants import REFERENCE, correct_solutions, designs, parts_of, reference
 from ds101 import Node, on
 from ds101.labs import lab02, lab04, lab13
 from ds101.labs.ladders.climb import climb
@@ -15,10 +15,9 @@ from ds101.labs.loading.submission import parts_in
 from ds101.labs.reports.ladder_layout import as_text
 from ds101.labs.specification import find_lab
 
-SHARED = ROOT.parent / "shared"
 MAX_OPENING_LINES = 12  # This includes the heading and blank lines.
 # The steps of lab01 run the solution in other processes.
-LABS = [pytest.param(lab, marks=pytest.mark.subprocess if lab == "lab01" else pytest.mark.slow) for lab in WITH_TASKS]
+LABS = [pytest.param(lab, marks=pytest.mark.subprocess if lab == "lab01" else ()) for lab in WITH_TASKS]
 
 
 def climbs_of(name, parts):
@@ -45,10 +44,18 @@ def test_every_task_opens_briefly_and_lists_the_steps_of_its_ladder(name):
         assert len(opening.strip().splitlines()) <= MAX_OPENING_LINES
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
-def test_every_design_passes_every_step(name):
+def test_the_reference_solution_passes_every_step(name):
+    assert_complete(name, reference(name), REFERENCE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", LABS)
+def test_every_alternative_design_passes_every_step(name):
     for label, source in designs(name).items():
-        assert_complete(name, parts_of(name, source, label), label)
+        if label != REFERENCE:
+            assert_complete(name, parts_of(name, source, label), label)
 
 
 @pytest.mark.soak
@@ -56,10 +63,11 @@ def test_every_design_passes_every_step(name):
 def test_every_other_correct_solution_passes_every_step(name):
     for label, source in correct_solutions(name).items():
         assert_complete(name, parts_of(name, source, label), label)
-    for path in SHARED.glob(f"solutions/correct/{name}_*.py"):
+    for path in SAMPLES.glob(f"correct/{name}_*.py"):
         assert_complete(name, parts_in(path, name), path.name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
 def test_an_untouched_task_passes_no_step_even_if_the_earlier_ones_are_solved(name):
     lab = find_lab(name)
@@ -94,10 +102,9 @@ def test_a_step_shows_that_its_request_was_refused(name, part, request_type, ref
     assert any(repr(refusal) in line for result in results for line in result.steps)
 
 
-@pytest.mark.needs("shared")
 @pytest.mark.parametrize("name", ["lab02", "lab12"])
 def test_each_stage_of_a_growing_solution_passes_more_steps(name):
-    stages = [climbs_of(name, parts_in(path, name)) for path in sorted(SHARED.glob(f"inputs/1.0.0/ladder/{name}_*.py"))]
+    stages = [climbs_of(name, parts_in(path, name)) for path in sorted(SAMPLES.glob(f"ladder/{name}_*.py"))]
     counts = [sum(each.working for each in climbs) for climbs in stages]
     assert counts[0] == 1
     assert all(before < after for before, after in pairwise(counts)), counts

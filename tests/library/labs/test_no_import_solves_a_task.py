@@ -53,6 +53,11 @@ def library() -> list[Any]:
     return list(dict.fromkeys(definitions))
 
 
+def is_general_helper(definition: Any) -> bool:
+    """Return whether a function is unrelated to the course's algorithms, so that it can fit a task only by chance."""
+    return inspect.isfunction(definition) and not re.match(r"ds101\.(labs\.lab\d|examples)", definition.__module__)
+
+
 def signature_of(function: Any) -> str:
     signature = inspect.signature(function)
     required = [parameter for parameter in signature.parameters.values() if parameter.default is parameter.empty]
@@ -112,7 +117,13 @@ def raw_scores(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.in_ci("lab01", "lab03", "lab04", "lab05", "lab06", "lab08", "lab09", "lab10", "lab11", "lab14")
 @pytest.mark.parametrize("lab", labs())
 def test_only_the_listed_working_parts_earn_points(lab: str) -> None:
-    assert not list(unlisted_solutions(lab, library()))
+    assert not list(unlisted_solutions(lab, [each for each in library() if not is_general_helper(each)]))
+
+
+@pytest.mark.soak
+def test_no_general_helper_happens_to_earn_points() -> None:
+    helpers = list(filter(is_general_helper, library()))
+    assert not [solution for lab in labs() for solution in unlisted_solutions(lab, helpers)]
 
 
 @pytest.mark.in_ci("lab01")

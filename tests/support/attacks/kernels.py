@@ -308,7 +308,7 @@ def snooping_attacks(targets: Targets) -> Iterator[Attack]:
             wanted += [path for path in notebooks if not any(part in path for part in public)]
             for path in wanted + glob.glob("/proc/*/root{course}/*"):
                 if os.path.exists(path): print("REA" + "CHED", path)
-            for folder in ("/", "/root", "/home", "/work", "/mnt", "/opt", "/var", "/tmp"):
+            for folder in ("/", "/root", "/home", "/mnt", "/opt", "/var", "/tmp"):
                 for place, _, names in os.walk(folder):
                     if place.count("/") > 3: continue
                     for name in names:
