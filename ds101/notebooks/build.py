@@ -1,35 +1,26 @@
 """Build the notebooks that are out of date, or report which ones are.
 
-Measurements differ on every run, so outputs are not compared. A notebook is up to date if its cells match its source,
-it has been run, and its widgets are the current version. To refresh its outputs, use `ds101 notebooks --force`.
+Measurements differ on every run, so a notebook keeps its saved outputs unless its code, a file that it reads, or a
+widget's markup or data format has changed. To refresh its outputs, use `ds101 notebooks --force`.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator
-from functools import cache
 from pathlib import Path
 
-import nbformat
 from nbformat import NotebookNode
 
 from ds101.course_map import FILE as MAP_FILE
-from ds101.course_map import course_map, needs_servers, replaced_chapters
-from ds101.debugger import Debugger, Recording
+from ds101.course_map import course_map, replaced_chapters
 from ds101.errors import NotebookError
 from ds101.labs.points import cell_points
 from ds101.notebooks.convert import as_text, convert
 from ds101.notebooks.navigation import TABLE_PAGES, with_course_table
 from ds101.notebooks.release import release_labs
-from ds101.notebooks.run import execute
+from ds101.notebooks.reuse import with_new_outputs, with_saved_outputs
 from ds101.notebooks.sources import Source, chosen, sources
-from ds101.practice import practice
-from ds101.puzzles import LEVELS, play_level
-from ds101.trace import Trace
-from ds101.widgets import predict
 
-SCRIPT = re.compile(r"<script>.*?</script>", re.S)
 REBUILD_HINT = "Run `make notebooks`."
 
 
@@ -39,7 +30,7 @@ def build(root: Path, names: Iterable[str] = (), *, anew: bool = False) -> Itera
     Args:
         root: The root folder of the project.
         names: The full or short names of the notebooks to build. By default, all notebooks are built.
-        anew: Whether to also rebuild notebooks that are up to date.
+        anew: Whether to also run the notebooks that could keep their saved outputs.
 
     Yields:
         The path of each file that was written or removed.
@@ -52,9 +43,9 @@ def build(root: Path, names: Iterable[str] = (), *, anew: bool = False) -> Itera
         yield from _write(root / name, text.encode(errors="surrogateescape"))
     for source in selected:
         expected = _convert(source)
-        if anew or _difference(source.notebook, expected):
-            executed = execute(expected, source.notebook, root)
-            yield from _write(source.notebook, as_text(executed).encode())
+        difference, notebook = ("", None) if anew else with_saved_outputs(source, expected)
+        if anew or difference:
+            yield from _write(source.notebook, as_text(notebook or with_new_outputs(source, expected)).encode())
     for lab, files in _releases(root, selected).items():
         folder = root / "labs" / lab
         for name, content in files.items():
@@ -78,7 +69,7 @@ def stale(root: Path, only: Collection[str] | None = None, *, hint: str = REBUIL
     all_sources = sources(root)
     selected = [source for source in all_sources if only is None or source.name in only]
     for source in selected:
-        difference = _difference(source.notebook, _convert(source))
+        difference, _ = with_saved_outputs(source, _convert(source))
         if difference:
             notebook, text = source.notebook.relative_to(root), source.text.relative_to(root)
             yield f"{notebook} does not match {text} ({difference}). {hint}"
@@ -127,43 +118,6 @@ def _convert(source: Source) -> NotebookNode:
             )
         settings["points"] = points
     return notebook
-
-
-def _difference(path: Path, expected: NotebookNode) -> str:
-    """Describe how a built notebook differs from the expected one, or return "" if it is up to date."""
-    if not path.is_file():
-        return "it has not been built"
-    try:
-        built = nbformat.read(path, as_version=nbformat.NO_CONVERT)  # type: ignore[no-untyped-call]
-    except (ValueError, AttributeError, nbformat.ValidationError):  # For example, a merge left conflict markers in it.
-        return "it is damaged"
-    if len(built.cells) != len(expected.cells):
-        return f"{len(built.cells)} cells instead of {len(expected.cells)}"
-    for number, (actual_cell, expected_cell) in enumerate(zip(built.cells, expected.cells, strict=True), start=1):
-        if any(actual_cell.get(key) != expected_cell.get(key) for key in ("cell_type", "id", "source", "metadata")):
-            return f"cell {number} differs"
-        should_run = actual_cell.cell_type == "code" and actual_cell.source and not needs_servers(actual_cell)
-        if should_run and actual_cell.execution_count is None:
-            return f"cell {number} has not been run"
-        if any(script not in scripts() for script in _scripts_in(actual_cell)):
-            return f"cell {number} shows an older version of the widgets"
-    return "its metadata differs" if built.metadata != expected.metadata else ""
-
-
-@cache
-def scripts() -> frozenset[str]:
-    """Return the current scripts of the widgets, the trace player, the live view and the debugger."""
-    player = Trace([]).play()
-    debugger = Debugger(Recording(Trace([]), (), {}))
-    widgets = (predict("?", 1, 2), play_level(LEVELS[0]), practice(chapter=2))
-    pages = [widget._repr_mimebundle_()["text/html"] for widget in widgets]
-    pages += [player.html(), player.html("live"), debugger.html()]
-    return frozenset(script for html in pages for script in SCRIPT.findall(html))
-
-
-def _scripts_in(cell: NotebookNode) -> list[str]:
-    pages = (output.get("data", {}).get("text/html", "") for output in cell.get("outputs", []))
-    return [script for html in pages for script in SCRIPT.findall(html)]
 
 
 def _releases(root: Path, selected: list[Source]) -> dict[str, dict[str, bytes]]:

@@ -85,10 +85,13 @@ def test_a_notebook_with_older_widgets_is_out_of_date(root):
     list(build(root))
     notebook = root / "course/00-asked.ipynb"
     assert list(stale(root)) == []
-    notebook.write_text(notebook.read_text(encoding="utf-8").replace("const ", "let ", 1), encoding="utf-8")
+    current = notebook.read_bytes()
+    notebook.write_bytes(current.replace(b"<script>", b"<script>older();"))
     assert [line.partition("(")[2] for line in stale(root)] == [
         "cell 2 shows an older version of the widgets). Run `make notebooks`."
     ]
+    assert list(build(root)) == [notebook]
+    assert notebook.read_bytes() == current
 
 
 @pytest.fixture
