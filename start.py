@@ -37,7 +37,7 @@ TEACHING_FILES = ("my_course.py", "deadlines.csv", "gradebook.db", "grading_secr
 SETTINGS = "jupyter/labconfig/default_setting_overrides.json"
 PACKAGES = [name for name in ("ds101", "autograder") if (HERE / name).is_dir()]
 SITE_PACKAGES = "Lib/site-packages" if os.name == "nt" else "lib/python*/site-packages"
-STUDENT_MEGABYTES = 450
+STUDENT_MEGABYTES = 420
 FULL_MEGABYTES = 1100 if STUDENT_LOCK.exists() else 550
 RECOMMENDED = "3.13"  # Every locked package has a wheel for this Python on the common systems.
 RESUME = "Fix the problem, and run this command again to resume."
@@ -273,9 +273,11 @@ def install_with_uv(lock: Path) -> bool:
     uv = [str(PYTHON.with_name("uv")), "pip", "install", "--python", str(PYTHON), "--no-config", "--color", "never"]
     # Like pip, look in every index. That is safe here, because the hashes are verified.
     uv += ["--index-strategy", "unsafe-best-match", "--cache-dir", str(SCRATCH / "cache")]
+    # With --require-hashes, uv rejects a constraint that is a range. It verifies the lock file's hashes either way.
+    locked = ["--no-deps", "-r"] if "UV_CONSTRAINT" in variables else LOCKED
     try:
         run_uv_step([*PIP_INSTALL, "--only-binary", ":all:", *LOCKED, str(SCRATCH / "uv.txt")])
-        run_uv_step([*uv, *LOCKED, str(lock)], variables)
+        run_uv_step([*uv, *locked, str(lock)], variables)
         run_uv_step([*uv, "--reinstall-package", "ds101", *EDITABLE], variables)
     except (OSError, subprocess.CalledProcessError):
         print("uv could not install the packages, so pip will install them instead.", flush=True)

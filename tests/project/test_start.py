@@ -235,6 +235,8 @@ def test_a_students_environment_becomes_full_even_if_uv_is_killed_or_fails(tmp_p
     shutil.copy(lock, project / "requirements-student.lock")
     add_to_lock(project, "grader")
     variables = {"PIP_NO_INDEX": "", "XDG_CACHE_HOME": str(tmp_path / "cache"), "PYTHONDONTWRITEBYTECODE": "1"}
+    (tmp_path / "constraints.txt").write_text("unrelated<2", encoding="utf-8")
+    variables["PIP_CONSTRAINT"] = "constraints.txt"
 
     def files(pattern):
         return list(project.glob(f".venv/lib/*/site-packages/{pattern}"))
