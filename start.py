@@ -65,10 +65,10 @@ UV_EQUIVALENTS = {
     "retries": ("UV_HTTP_RETRIES", ""),
     "timeout": ("UV_HTTP_TIMEOUT", ""),
 }
-# These affect neither what is installed here nor where it comes from. With any other setting, pip does the work.
+# uv can do without these, and still install the same files. With any other setting, pip does the work.
 IRRELEVANT_SETTINGS = (
-    "break-system-packages", "cache-dir", "disable-pip-version-check", "no-cache-dir", "no-color", "no-input",
-    "no-python-version-warning", "no-warn-script-location", "progress-bar", "quiet", "require-virtualenv",
+    "break-system-packages", "cache-dir", "config-file", "disable-pip-version-check", "no-cache-dir", "no-color",
+    "no-input", "no-python-version-warning", "no-warn-script-location", "progress-bar", "quiet", "require-virtualenv",
     "root-user-action", "verbose",
 )  # fmt: skip
 PIP_INSTALL = [str(PYTHON), "-m", "pip", "install", "--disable-pip-version-check", "--no-cache-dir", "--no-compile"]

@@ -301,13 +301,12 @@ def uv_variables(project, tmp_path, monkeypatch):
 
 @pytest.mark.extended
 def test_uv_gets_pips_settings_with_pips_precedence(uv_variables, monkeypatch):
-    if uv_variables("") is None:
-        pytest.skip("This computer's global pip settings rule out uv.")
     monkeypatch.setenv("PIP_DEFAULT_TIMEOUT", "3")
     monkeypatch.setenv("UV_INDEX_URL", "file:///other")
     variables = uv_variables(
         "[install]\ntimeout = 2\nfind-links = a\n  b\n"
         "[global]\nfind-links = c\ncert = Ada's file.pem\nquiet = 1\n"
+        "index-url =\ntrusted-host =\nproxy =\n"  # These cancel any mirror in /etc/pip.conf.
         "[list]\nformat = json\n"
     )
     assert variables["UV_HTTP_TIMEOUT"] == "3"
