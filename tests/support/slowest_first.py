@@ -9,7 +9,7 @@ from collections import Counter, defaultdict
 
 import pytest
 from paths import ROOT
-from tiers import selected_tiers, tier_of
+from tiers import runs_only_realtime_tests, selected_tiers, tier_of
 
 TABLE = ROOT / "tests/durations.json"
 MIN_SECONDS = 5
@@ -47,7 +47,8 @@ def pytest_runtest_logreport(report: pytest.TestReport) -> None:
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
     is_worker = hasattr(session.config, "workerinput")
-    if is_worker or not measured:
+    # The few real-time tests run last, and must not replace the table of their whole tier.
+    if is_worker or not measured or runs_only_realtime_tests(session.config):
         return
     table = recorded()
     for tier, files in measured.items():

@@ -17,7 +17,7 @@ NOT_FOR_SOLUTIONS = (
     "ds101.cluster",
     "ds101.debugger",
     "ds101.draw",
-    "ds101.explorer",
+    "ds101.explorer.driver",
     "ds101.labs.stages",
     "ds101.simulation",
 )
