@@ -311,18 +311,18 @@ def uv_variables() -> "dict[str, str] | None":
 def run_uv_step(command: "list[str]", variables: "dict[str, str] | None" = None) -> None:
     """Run a command and show its progress. Its errors are not shown, because pip will try again and report its own."""
     status = Status()
-    with start_process(command, variables=variables) as step:
+    with start_process(command, variables=variables) as installer:
         try:
-            for line in step.stdout or ():
+            for line in installer.stdout or ():
                 if line.strip().startswith(("Download", "Prepared", "Installed")):
                     status.show(line.strip())
         except KeyboardInterrupt:  # uv must have stopped before its files are removed.
-            step.kill()
-            step.wait()
+            installer.kill()
+            installer.wait()
             raise
     status.clear()
-    if step.returncode:
-        raise subprocess.CalledProcessError(step.returncode, command)
+    if installer.returncode:
+        raise subprocess.CalledProcessError(installer.returncode, command)
 
 
 def compile_folders(*folders: Path) -> None:
