@@ -20,8 +20,6 @@ jobs:
       - uses: actions/setup-python@v7
         with:
           python-version: "3.13"
-          cache: pip
-          cache-dependency-path: requirements.lock
       - uses: actions/setup-node@v6
         with:
           node-version: 22
