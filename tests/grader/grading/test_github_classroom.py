@@ -16,7 +16,7 @@ from autograder.grading.lms.archives import collect
 from autograder.grading.lms.repository_names import assignments_in, readings
 from autograder.grading.submissions.repository_files import lab_files
 
-pytestmark = [pytest.mark.grading, pytest.mark.extended]
+pytestmark = pytest.mark.grading
 CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\ntom,Tom,Reyes,\nann,Ann,Lee,\n"
 COMMIT = "3f2a1bc9" * 5
 
@@ -95,6 +95,14 @@ def test_work_in_a_copy_outside_the_labs_folder_is_graded(course: Course) -> Non
     )
     grade(course)
     assert column(exported(course), "student", "lab01_raw")["ida"] == "3"
+
+
+def test_two_rows_of_the_roster_that_match_one_student_link_neither_username(course: Course) -> None:
+    enroll(course, CLASS)
+    collect_files(course, repository("lab01-owl", 1) | repository("lab01-fox", 2))
+    outcome = enroll(course, 'identifier,github_username,github_id,name\nTom Reyes,owl,1,\n"Reyes, Tom",fox,2,\n')
+    assert placed(course) == {"lab01-owl": 1, "lab01-fox": 2}
+    assert "skipped Tom Reyes, who may be tom" in "".join(outcome)
 
 
 def test_the_roster_links_usernames_before_or_after_collecting(course: Course) -> None:

@@ -10,6 +10,7 @@ from autograder.jobs import QuestionGrade
 from autograder.judge.scoring import NO_REQUIRED_BEHAVIOR
 from autograder.mutants import Mutant, labs, mutant_named, reference
 from ds101 import on
+from ds101.labs.lab01.harness import reference_encode
 from ds101.labs.lab12 import Member, RequestVote, Vote
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
@@ -115,6 +116,15 @@ def test_a_voter_that_shares_state_between_branches_of_the_search_is_caught(grad
 def test_a_solution_that_does_nothing_scores_zero_without_manual_review(grade_parts: Any) -> None:
     grade = grade_parts("lab05", mutant_named("lab05", "does nothing").parts()[-1])
     assert (grade.points, grade.reason) == (0.0, NO_REQUIRED_BEHAVIOR), grade.text
+
+
+def test_a_part_taken_from_the_library_is_held_for_review(grade_parts: Any) -> None:
+    def encode(message: str) -> bytes:
+        return reference_encode(message)
+
+    grade = grade_parts("lab01", encode)
+    assert grade.points is None
+    assert "reference_encode" in grade.reason
 
 
 def test_a_node_that_keeps_its_vote_in_a_global_forgets_it_in_a_crash(grade_parts: Any) -> None:

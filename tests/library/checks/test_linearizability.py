@@ -174,6 +174,12 @@ def test_one_clients_operations_keep_their_order_at_equal_times_and_two_clients_
     assert verdict_of(op("write(1)", at=(1, 1)), op("read()", None, at=(1, 1), by="bob")) is HOLDS
 
 
+def test_a_long_write_may_take_effect_after_an_equal_one_that_it_encloses() -> None:
+    long_write = op("write(1)", at=(0, 9), by="bob")
+    others = op("write(1)", at=(1, 2)), op("write(2)", at=(3, 4)), op("read()", 1, at=(5, 6))
+    assert verdict_of(long_write, *others) is HOLDS
+
+
 def test_an_empty_history_is_inconclusive() -> None:
     assert verdict_of() is INCONCLUSIVE
 

@@ -30,9 +30,9 @@ def buggy(name):
     return part
 
 
-def write_and_read(*faults):
+def write_and_read(*faults, size=3):
     calls = [Call("n1", request, CLIENT_TIMEOUT, 0.2) for request in (Write("x", "a"), Read("x"))]
-    return Trial(3, workload={"ada": calls}, faults=FaultSchedule(faults, 2.0), seconds=2.0)
+    return Trial(size, workload={"ada": calls}, faults=FaultSchedule(faults, 2.0), seconds=2.0)
 
 
 def delayed_by(delay):
@@ -87,6 +87,15 @@ def test_a_refusal_breaks_majority_availability_only_within_the_delay_bound():
 
 def test_a_correct_store_may_refuse_when_lossless_links_are_too_slow():
     run = delayed_by(DEADLINE / 3).run(REFERENCE[CONSISTENT])
+    assert [operation.reply for operation in run.history] == [Refused(), Refused()]
+    assert verdict("a majority serves", run) is not Verdict.BROKEN
+
+
+@pytest.mark.parametrize("size", [4, 5])
+def test_a_correct_store_may_refuse_when_it_reaches_at_most_half_of_the_nodes(size):
+    names = [f"n{number}" for number in range(1, size + 1)]
+    trial = write_and_read(FaultEvent(0.0, "partition", (names[:2], names[2:])), size=size)
+    run = trial.run(REFERENCE[CONSISTENT])
     assert [operation.reply for operation in run.history] == [Refused(), Refused()]
     assert verdict("a majority serves", run) is not Verdict.BROKEN
 

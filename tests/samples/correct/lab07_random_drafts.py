@@ -74,7 +74,7 @@ class Coordinator(Member):
             self.set_timer(Overdue(worker), after=self.PATIENCE)
 
     @on(Overdue)
-    def lose_patience(self, overdue):
+    def time_out(self, overdue):
         self.hand_out(overdue.name)
 
     @on(Done)
