@@ -99,9 +99,10 @@ def test_work_in_a_copy_outside_the_labs_folder_is_graded(course: Course) -> Non
 
 def test_two_rows_of_the_roster_that_match_one_student_link_neither_username(course: Course) -> None:
     enroll(course, CLASS)
-    collect_files(course, repository("lab01-owl", 1) | repository("lab01-fox", 2))
-    outcome = enroll(course, 'identifier,github_username,github_id,name\nTom Reyes,owl,1,\n"Reyes, Tom",fox,2,\n')
-    assert placed(course) == {"lab01-owl": 1, "lab01-fox": 2}
+    collect_files(course, repository("lab01-owl", 1) | repository("lab01-fox", 2) | repository("lab01-ida", 3))
+    rows = 'Tom Reyes,owl,1,\n"Reyes, Tom",fox,2,\nida,ida,3,\n'
+    outcome = enroll(course, "identifier,github_username,github_id,name\n" + rows)
+    assert placed(course) == {"lab01-owl": 1, "lab01-fox": 2, "ida": 3}
     assert "skipped Tom Reyes, who may be tom" in "".join(outcome)
 
 
