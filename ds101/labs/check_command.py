@@ -6,8 +6,8 @@ import sys
 from collections.abc import Generator
 from contextlib import closing
 from dataclasses import replace
-from itertools import chain
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from ds101.console import printable
 from ds101.errors import Mistake
@@ -22,6 +22,9 @@ from ds101.labs.reports.display import display_reports
 from ds101.labs.reports.report import Report
 from ds101.labs.specification import Effort, Lab, Parts, Property, find_lab
 from ds101.verdict import Verdict
+
+if TYPE_CHECKING:
+    from ds101.debugger import Debugger
 
 
 def check_file(
@@ -45,9 +48,9 @@ def check_file(
         effort: The runs to perform. Its replay line may be in any form that a report prints, or "last".
         fresh: Whether to delete the saved counterexamples instead of trying them.
         command: The shell command that the report should suggest for this file. By default, it names the file.
-        debugger: The HTML file to which to write the debugger for the failure, if there is one.
-        pdb: The number of a step of the replay, at whose beginning to enter `pdb`. The default replay is then "last".
-        verbose: Whether to print the whole report instead of its short form.
+        debugger: The HTML file to which to write the debugger for the card's run, if there is one.
+        pdb: The number of an event of the replay, at whose beginning to enter `pdb`. The default replay is then "last".
+        verbose: Whether to print the whole report after the card.
 
     Returns:
         Whether every selected property holds. A task that is missing counts only if the file also has an error.
@@ -70,19 +73,18 @@ def check_file(
     if fresh and not effort.replay:
         saved.discard(wanted)
     command = command or check_command(specification.name, path)
-    empty = Report(specification, (), replayed=bool(effort.replay), command=command)
+    empty = Report(specification, (), replayed=bool(effort.replay), command=command, verbose=verbose)
     with (
         using_points(specification.properties, configured_points(specification.name)),
         loading(path, lab) as loader,
-        closing(_tasks_to_climb(loader.copy(), wanted)) as tasks,
-        closing(_combined_reports(loader, empty, wanted, effort, saved)) as steps,
+        closing(_combined_reports(loader, empty, only, effort, saved)) as steps,
     ):
-        ladders = ladder_reports(specification, tasks) if has_ladders(specification, only, effort) else ()
-        report = display_reports(chain(ladders, steps), pdb=pdb, verbose=verbose)
-        if debugger is not None:
-            report = report.investigated()  # The report of a plain mistake has not waited for this.
+        report = display_reports(steps, pdb=pdb, verbose=verbose)
+        page = report.card.evidence.debugger if report.card else None
+        if debugger is not None and page is None:
+            page = report.investigated().debugger  # The card of a plain mistake has not waited for this.
     if debugger is not None:
-        _write_debugger(report, debugger)
+        _write_debugger(page, debugger)
     for error in loader.errors:
         print(printable(f"Warning: {error}"), file=sys.stderr)
     if loader.skipped and not report.mistake:
@@ -104,12 +106,12 @@ def _check_destination(path: Path) -> None:
         raise Mistake(f"The debugger cannot be written to {path}, because that is a folder.")
 
 
-def _write_debugger(report: Report, path: Path) -> None:
-    if report.debugger is None:
+def _write_debugger(debugger: Debugger | None, path: Path) -> None:
+    if debugger is None:
         print(printable(f"{path} was not written, because the report shows no failing run of nodes."), file=sys.stderr)
         return
     try:
-        report.debugger.save(path)
+        debugger.save(path)
     except OSError as error:
         raise Mistake(f"The debugger cannot be written to {path}: {error.strerror}.") from None
     print(printable(f"\nWrote the debugger to {path}. Open it in a browser."))
@@ -130,25 +132,39 @@ def _tasks_to_climb(
 
 
 def _combined_reports(
-    loader: Loader, earlier: Report, wanted: tuple[Property, ...], effort: Effort, saved: SavedCounterexamples
+    loader: Loader, earlier: Report, only: str, effort: Effort, saved: SavedCounterexamples
 ) -> Generator[PartialReport, None, None]:
     """Yield the partial reports on all tasks so far, and finally the complete report paired with None."""
+    lab = loader.lab
+    wanted = select(lab, lab.parts, only, effort)
+    counted: list[Property] = []
+    if has_ladders(lab, only, effort):
+        with closing(_tasks_to_climb(loader.copy(), wanted)) as to_climb:
+            counted = yield from ladder_reports(lab, to_climb, verbose=earlier.verbose)
     if not effort.replay:
-        earlier = yield from _saved_failure(loader.copy(), earlier, wanted, effort, saved)
+        explainable = tuple(prop for prop in wanted if prop not in counted)
+        earlier = yield from _saved_failure(loader.copy(), earlier, explainable, effort, saved)
     with closing(loader.tasks()) as tasks:
         for task in tasks:
             remaining = [prop for prop in wanted if prop not in earlier.asked]
             if asked := tuple(prop for prop in _checked_by(loader.lab, task) if prop in remaining):
                 serialize_solution(task.parts)  # A solution that cannot be exported cannot be graded.
                 checker = Checker(
-                    loader.lab, task.parts, asked, effort, saved, explain=not earlier.first, parallel=True
+                    lab,
+                    task.parts,
+                    asked,
+                    effort,
+                    saved,
+                    explain=not earlier.first,
+                    only_counted=counted,
+                    parallel=True,
                 )
                 with closing(checker.reports()) as steps:
                     yield from ((_combine(earlier, report), current) for report, current in steps if current)
                 earlier = _combine(earlier, checker.report())
             if len(earlier.asked) == len(wanted):
                 break
-        if len(earlier.asked) < len(wanted) and (not earlier.first or earlier.findings[earlier.first].to_do):
+        if len(earlier.asked) < len(wanted) and all(earlier.findings[title].to_do for title in earlier.broken):
             loader.raise_if_rejected()  # The report would leave out this task, and send the student on to a later one.
         if not earlier.asked:
             missing = dict.fromkeys(name for prop in wanted for name in prop.needs if name not in task.parts)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Collection, Generator, Iterable, Iterator
 from contextlib import ExitStack
 from dataclasses import replace
 
@@ -17,6 +17,7 @@ from ds101.labs.isolated_call import runner_of
 from ds101.labs.mistakes.diagnosis import Diagnosis, is_diagnosed
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.reports.report import Report
+from ds101.labs.reports.results import SHRINKING
 from ds101.labs.specification import (
     DEFER,
     Effort,
@@ -32,6 +33,7 @@ from ds101.verdict import Verdict
 
 PartialReport = tuple[Report, Property | None]  # A partial report, with the property that is being checked.
 Search = tuple[Property, Generator[str, None, CheckResult]]  # A property, with its unfinished check.
+COUNTING = "checking the other properties"
 FROM_SAVED = "trying a saved counterexample from an earlier check"  # This completes the phrase "Found after".
 
 
@@ -45,6 +47,7 @@ class Checker:
         effort: The runs to perform.
         saved: The counterexamples to try first and to add to. Without them, nothing is read or written.
         explain: Whether to shrink the first failure and explain it in full.
+        only_counted: The properties whose failures are not explained, because a step is shown instead.
         parallel: Whether a long check may run some of its stages in other processes.
     """
 
@@ -57,8 +60,11 @@ class Checker:
         saved: SavedCounterexamples | None = None,
         *,
         explain: bool = True,
+        only_counted: Collection[Property] = (),
         parallel: bool = False,
     ) -> None:
+        self._only_counted = only_counted
+        self._has_failed = False
         self._parallel = parallel
         self._lab, self._parts, self._asked, self._effort, self._explain = lab, parts, asked, effort, explain
         self._saved = None if effort.replay else saved  # A pasted line may have been edited, so it is never saved.
@@ -113,13 +119,14 @@ class Checker:
             if result is None:
                 continue
             self._record(prop, replace(result, looked=FROM_SAVED))
-            if self._explain and not self._first:
+            self._has_failed = True
+            if self._should_explain(prop):
                 self._from_saved = True
                 if not entry.explained:
-                    yield self.report("shrinking the counterexample"), prop
+                    yield self.report(SHRINKING), prop
                 self._explain_first(prop)
                 self._save(prop, entry.original)
-                yield self.report("checking the other properties"), prop
+                yield self.report(COUNTING), prop
 
     def _search(self) -> Iterator[PartialReport]:
         waiting = deque((prop, self._judge(prop)) for prop in self._asked)
@@ -136,12 +143,21 @@ class Checker:
                 waiting.append((prop, steps))
                 continue
             self._save(prop)  # The student may interrupt the check at any time.
-            if self._explain and not self._first and self._findings[prop.title].verdict is Verdict.BROKEN:
+            if self._findings[prop.title].verdict is not Verdict.BROKEN:
+                continue
+            # The order of the properties can affect a score, so it must not depend on `only_counted`.
+            if self._explain and not self._has_failed:
+                self._has_failed = True
                 prop = yield from self._earliest_violation(prop, waiting)
+            if self._should_explain(prop):
                 self._first = prop.title
-                yield self.report("shrinking the counterexample"), prop
+                yield self.report(SHRINKING), prop
                 self._explain_first(prop)
                 self._save(prop)
+                yield self.report(COUNTING), prop
+
+    def _should_explain(self, prop: Property) -> bool:
+        return self._explain and not self._first and prop not in self._only_counted
 
     def _earliest_violation(
         self, prop: Property, waiting: Iterable[Search]

@@ -5,11 +5,12 @@
 - content.py        what a report says
 - prerequisites.py  the note that tells a student to fix an earlier part first
 - calls.py          the calls and commands that a report suggests
-- text_layout.py    its layout in a terminal
-- html_layout.py    its layout in a notebook and on a feedback page
-- ladder_layout.py  the ladders above a report, in both layouts
+- card/             the card, which shows one problem
+- text_layout.py    the whole report and the ladders as text
+- html_layout.py    the whole report as HTML, and the report on a feedback page
 - standing.py       the lines below a report, with the lab's points and the next task
 - symbols.py        the symbols beside properties and steps
-- display.py        displaying a report while it grows
+- display.py        the order in which a running check shows its card and its points
+- screens.py        the outputs of a notebook's cell, and the terminal
 - interrupts.py     showing an interrupted check as one line
 """

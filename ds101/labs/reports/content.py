@@ -1,7 +1,7 @@
 """What a report says: its heading, its notes, the explanation of one failure, and what to do next.
 
 Only the first failure is explained, because it often causes the others. Every other property that does not hold gets
-its reason, and `findings` keeps its trace and its replay line. `report_text` and `report_html` arrange these pieces.
+its reason, and `findings` keeps its trace and its replay line. The card and the layouts arrange these pieces.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from ds101.checks.result import CheckResult
 from ds101.labs.replays.outcome import ReplayOutcome
 from ds101.labs.replays.text import LAST
 from ds101.labs.reports.calls import Calls
-from ds101.labs.reports.ladder_layout import explained_failures
 from ds101.labs.reports.prerequisites import prerequisite_hint
 from ds101.labs.reports.results import Results
 from ds101.labs.reports.symbols import NEUTRAL_SYMBOL, UNCHECKED_SYMBOL
@@ -31,7 +30,6 @@ PRACTICE_NOTE = (
     "This is a practice score from simulation and model checking only. The checks on real processes were not run, "
     "because a browser cannot start processes. Grading includes them, and it uses other seeds."
 )
-SAME_AS_LADDER = "The graded checks fail for the same reason as the step above."
 MISSED_AIMS_NOTE = "The check therefore tested less than it should. This costs no points."
 
 
@@ -81,16 +79,7 @@ class ReportContent(Results):
         explained = self.explained
         if self.verbose or explained is None or not self.findings[explained.title].brief:
             return ""
-        headline = self.findings[explained.title].headline
-        return SAME_AS_LADDER if headline in explained_failures(self.climbs).values() else headline
-
-    @property
-    def has_failing_step(self) -> bool:
-        """Whether the ladder explains a failing step in the task of the explained property."""
-        if self.explained is None:
-            return False
-        task = self.lab.task_number(self.lab.last_part_of(self.explained))
-        return task in map(self.lab.task_number, explained_failures(self.climbs))
+        return self.findings[explained.title].headline
 
     @property
     def heading(self) -> str:
@@ -134,8 +123,8 @@ class ReportContent(Results):
         return tuple(remark.marked_up for remark in self.remarks())
 
     def remarks(self, *, with_common_cause: bool = True) -> list[Remark]:
-        """Return the notes. A short report leaves out the common cause, which does not change what to do next."""
-        shown = self.ruled_out.get(self.explained.title) if self.explained else None
+        """Return the notes. A card leaves out the common cause, which does not change what to do next."""
+        shown = self.ruled_out.get(self.explained.title) if self.explained and not self.climb_in_progress else None
         remarks = [Remark(rule.statement) for rule in self.ruled_out.values() if rule != shown]
         remarks += [Remark(finding.note) for finding in self.findings.values()]
         if self.outcome not in (None, ReplayOutcome.STILL_BROKEN):
@@ -147,7 +136,9 @@ class ReportContent(Results):
             for prop in self.asked:
                 if self.verdict_of(prop) in (None, Verdict.HOLDS) or prop.title in self.ruled_out:
                     continue
-                if not self.findings[prop.title].to_do:
+                climb = self.climb_of(self.task_of(prop))
+                has_own_note = climb is not None and climb.prerequisite is not None
+                if not self.findings[prop.title].to_do and not has_own_note:
                     remarks.append(Remark(prerequisite_hint(self.lab, self.lab.last_part_of(prop), failed)))
         remarks.append(Remark(self.missed_aims_note))
         return [remark for remark in dict.fromkeys(remarks) if remark.text]
@@ -178,12 +169,14 @@ class ReportContent(Results):
         calls = self.calls(self.explained)
         tips = []
         if self.debugger and self.command and self.saves:
-            tips.append(Remark("To step through the run in a browser", calls.check(replay=LAST, debugger="run.html")))
+            tips.append(Remark("To debug the run in a browser", calls.check(replay=LAST, debugger="run.html")))
         if step := self.step_for_pdb:
             if self.saves:
-                tips.append(Remark(f"To stop in pdb at step {step}", calls.check(replay=LAST, pdb=step)))
+                tips.append(Remark(f"To stop in pdb at event {step}", calls.check(replay=LAST, pdb=step)))
             elif self.replayed:
-                tips.append(Remark(f"To stop in pdb at step {step}, replay this run with `{calls.options(pdb=step)}`."))
+                tips.append(
+                    Remark(f"To stop in pdb at event {step}, replay this run with `{calls.options(pdb=step)}`.")
+                )
         if self.can_replay_last:
             tips.append(Remark("To repeat only this run after you change your code", calls.check(replay=LAST)))
         if self.saves and self.from_saved:
@@ -197,7 +190,7 @@ class ReportContent(Results):
 
     @property
     def step_for_pdb(self) -> int | None:
-        """The number of the first lead's step, or None if there is no lead or `pdb` cannot run here."""
+        """The number of the first lead's event, or None if there is no lead or `pdb` cannot run here."""
         if self.debugger and self.debugger.leads and not self.practice:
             return self.debugger.leads[0].step.number
         return None
@@ -235,7 +228,7 @@ class ReportContent(Results):
         """Return the symbol for a property's name. A ruled-out technique breaks a lab's rule, and not the property."""
         return NEUTRAL_SYMBOL if prop.title in self.ruled_out else self.symbol_of(prop)
 
-    def status_of(self, prop: Property) -> str:
+    def status_of(self, prop: Property, separator: str = "/") -> str:
         """Return a property's points or the outcome of the replay, or an empty string if it has not been checked."""
         finding = self.findings.get(prop.title)
         if finding is None:
@@ -244,7 +237,7 @@ class ReportContent(Results):
             return "to do"
         if self.outcome:
             return self.outcome.value
-        points = f"{self.points_by_title[prop.title]}/{prop.points}"
+        points = f"{self.points_by_title[prop.title]}{separator}{prop.points}"
         return f"{points}, blocked by a lab rule" if prop.title in self.ruled_out else points
 
     def calls(self, prop: Property) -> Calls:

@@ -7,7 +7,7 @@ import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ds101.labs.reports.results import POINTS_KEY, Results
 from ds101.labs.specification import Lab, Property
@@ -22,8 +22,22 @@ SUBMIT_DOWNLOAD = "Answer the lab's questions, click Download notebook, and send
 SUBMIT_TO_EXCHANGE = "If your class uses a JupyterHub or `nbgrader submit`, follow the course's home page instead."
 
 
-def standing(report: Results, earlier: Mapping[str, int]) -> list[str]:
-    """Return the lines for a report about whole tasks.
+class Standing(NamedTuple):
+    """The points of the task and the lab, the task to do next, and how to submit. The last two can be empty."""
+
+    scores: str
+    upcoming: str
+    submission: str
+
+    @property
+    def lines(self) -> list[str]:
+        """The same as text."""
+        first = f"{self.scores} Next: {self.upcoming}." if self.upcoming else self.scores
+        return [first, f"To submit: {self.submission}"] if self.submission else [first]
+
+
+def standing(report: Results, earlier: Mapping[str, int]) -> Standing:
+    """Return the standing after a report about whole tasks.
 
     Args:
         report: The complete report.
@@ -50,18 +64,18 @@ def standing(report: Results, earlier: Mapping[str, int]) -> list[str]:
     candidates = [number for number in unfinished if number in checked]
     candidates += [number for number in unfinished if number > checked[-1]]
     candidates += [number for number in unfinished if tasks[number][0].title in points]
+    next_task = submission = ""
     if candidates:
         upcoming = tasks[candidates[0]]
         is_begun = candidates[0] == current or any(points.get(prop.title) for prop in upcoming)
-        scores.append(f"Next: {'finish ' if is_begun else ''}{lab.task_label(lab.last_part_of(upcoming[0]))}.")
+        next_task = f"{'finish ' if is_begun else ''}{lab.task_label(lab.last_part_of(upcoming[0]))}"
 
-    lines = [" ".join(scores)]
     # Students also submit a last task that does not earn all of its points.
     is_last_task = checked == [max(tasks)] and not any(finding.to_do for finding in report.findings.values())
     if is_last_task or not candidates:
         steps = SUBMIT_DOWNLOAD if report.practice else SUBMIT_NOTEBOOK.format(lab.name)
-        lines.append(f"To submit: {steps} {SUBMIT_TO_EXCHANGE}")
-    return lines
+        submission = f"{steps} {SUBMIT_TO_EXCHANGE}"
+    return Standing(" ".join(scores), next_task, submission)
 
 
 def properties_by_task(lab: Lab) -> dict[int, list[Property]]:

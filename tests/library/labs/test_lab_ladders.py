@@ -12,7 +12,7 @@ from ds101 import Node, on
 from ds101.labs import lab02, lab04, lab13
 from ds101.labs.ladders.climb import climb
 from ds101.labs.loading.submission import parts_in
-from ds101.labs.reports.ladder_layout import as_text
+from ds101.labs.reports.text_layout import ladder_text
 from ds101.labs.specification import find_lab
 
 MAX_OPENING_LINES = 12  # This includes the heading and blank lines.
@@ -28,7 +28,7 @@ def climbs_of(name, parts):
 
 def assert_complete(name, parts, label):
     unfinished = [each for each in climbs_of(name, parts) if not each.is_complete]
-    assert not unfinished, "\n".join([label, *as_text(find_lab(name), unfinished)])
+    assert not unfinished, "\n".join([label, ladder_text(find_lab(name), unfinished)])
 
 
 @pytest.mark.parametrize("name", WITH_TASKS)
@@ -78,8 +78,8 @@ def test_an_untouched_task_passes_no_step_even_if_the_earlier_ones_are_solved(na
     for ladder, stub, answer in zip(lab.ladders, stubs, solved, strict=True):
         parts = parts_of(name, "\n".join(cell.source for cell in code if "check(" not in cell.source), "stubs")
         untouched = climb(lab, ladder, lab.parts_among(parts))
-        assert untouched.working == 0, as_text(lab, [untouched])[0]
-        assert untouched.results[0].to_do, as_text(lab, [untouched])[0]
+        assert untouched.working == 0, ladder_text(lab, [untouched])
+        assert untouched.results[0].to_do, ladder_text(lab, [untouched])
         stub.source = answer.source
 
 
@@ -118,6 +118,6 @@ def test_the_warm_up_of_lab02_begins_at_no_step_and_its_answer_passes_all(capsys
     namespace = {"__name__": __name__}
     exec(f"{client}\n{server}\n{check}", namespace)
     assert namespace["check_warm_up"] is lab02.check_warm_up
-    assert capsys.readouterr().out.startswith("Warm-up: 0 of 4 steps work")
+    assert capsys.readouterr().out.startswith("Warm-up  [1] 2 3 4\nStep 1: ")
     exec(f"{re.search('```python(.*)```', answer, re.DOTALL)[1]}\n{check}", namespace)
-    assert capsys.readouterr().out == "Warm-up: 4 of 4 steps work.\n"
+    assert capsys.readouterr().out.startswith("Warm-up  ✓ ✓ ✓ ✓\nComplete\n✓ Every step works.\n")

@@ -1,0 +1,11 @@
+"""The card, which shows one problem of a solution from one run. It is the report of every check.
+
+- model.py        `Card` and `Footer`, which have the content without a layout
+- composition.py  wording the card and its footer
+- evidence.py     the picture, the code, the state and the output of the failing run
+- focus.py        choosing the handler and the line to show
+- excerpts.py     cutting a few lines out of the student's code
+- html_layout.py  the layout in a notebook, on the website and on a feedback page
+- markup.py       the elements of that layout, and its style sheet and script from web/
+- text_layout.py  the layout in a terminal
+"""

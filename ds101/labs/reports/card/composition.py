@@ -1,0 +1,239 @@
+"""Word the card and its footer. `Results` chooses the problem."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ds101.checks.result import CheckResult
+from ds101.errors import Crash
+from ds101.labs.replays.outcome import ReplayOutcome
+from ds101.labs.reports.card.model import Card, Evidence, Footer, PropertyRow, Section, Status, StepRow
+from ds101.labs.reports.content import Remark, ReportContent
+from ds101.labs.reports.standing import Standing, whole_tasks
+from ds101.labs.specification import Lab, Property
+from ds101.text import join_names
+from ds101.verdict import Verdict
+
+if TYPE_CHECKING:
+    from ds101.labs.ladders.climb import Climb
+
+STATUSES = {Verdict.HOLDS: Status.WORKS, Verdict.BROKEN: Status.FAILS, Verdict.INCONCLUSIVE: Status.UNKNOWN}
+MAX_HEADLINE_LENGTH = 120  # About one line of a card. Further sentences become the detail.
+LOCATION = re.compile(r"\s*[^:]+, line (?P<number>\d+)(, in [\w.<>]+)?(:  .*)?")  # as `format_location` writes it
+SENTENCE_END = re.compile(r"(?<=[^.]\.) ")
+# A stub's docstring describes the finished method.
+ONLY_THIS_STEP = "Replace its `raise NotYet`. For now, write only what this step needs."
+FIX_ERROR_FIRST = "Fix this error first. It can make other steps fail too."
+FULL_POINTS_ANYWAY = "This task has full points anyway. Steps are not graded, and can be wrong about an unusual design."
+POINTS_CAN_FALL = "Points can fall until all steps work."
+NOT_COUNTED = Footer("Points not counted", note="Run the cell again to count them.")
+
+
+def step_card(lab: Lab, climb: Climb) -> Card:
+    """Return the card for a ladder. Its next step, if it has one, is run again to record it."""
+    title = climb.exercise or _task_title(lab, lab.task_number(climb.ladder.part))
+    steps = _step_rows(climb)
+    if climb.is_complete:
+        return Card(title, Status.WORKS, "Complete", "", "Every step works.", steps=steps, lists_steps=True)
+    from ds101.labs.reports.card.evidence import step_evidence  # A check that passes never loads the debugger.
+
+    evidence = step_evidence(climb)
+    index = climb.next_index
+    step, result = climb.ladder.steps[index], climb.results[index]
+    notes = tuple(filter(None, (result.note, _prerequisite_note(lab, climb))))
+    card = Card(
+        title, _status(result), f"Step {index + 1}", step.title, "", notes=notes, steps=steps, evidence=evidence
+    )
+    if result.to_do:
+        headline = f"{'Next, write' if climb.working else 'Begin by writing'} `{result.headline}`."
+        what = Section("What to write", step.description or f"{step.title}.")
+        return replace(card, headline=headline, hint=ONLY_THIS_STEP, lists_steps=True, sections=(what,))
+    hint = FIX_ERROR_FIRST if isinstance(result.evidence, Crash) else step.description
+    return _with_message(replace(card, hint="" if result.brief else hint), result.headline)
+
+
+def card_of(report: ReportContent, evidence: Evidence | None = None, standing: Standing | None = None) -> Card:
+    """Return the card for the graded checks: their problem, their progress or their success. No student code runs.
+
+    Args:
+        report: The report, which may be incomplete.
+        evidence: What to show of the problem's run. By default, it comes from the result and the report's debugger.
+        standing: The lab's points and the next task, if they are known.
+    """
+    prop = report.problem
+    tasks = {report.task_of(each) for each in ([prop] if prop else report.asked)}
+    card = Card(f"{report.lab.name} · {report.lab.title}", Status.OPEN, "Checking", "", "")
+    if len(tasks) == 1:
+        climb = report.climb_of(*tasks)
+        card = replace(card, title=_task_title(report.lab, *tasks), steps=_step_rows(climb) if climb else ())
+    if prop is not None:
+        return _problem_card(replace(card, evidence=evidence or _evidence_of(report, prop)), report, prop)
+    card = replace(card, properties=_property_rows(report))
+    if report.is_complete:
+        return _success_card(card, report, standing)
+    if report.climbs and all(climb.is_complete for climb in report.climbs):
+        return replace(card, headline="Every step works. The graded checks are now trying harder runs.")
+    return replace(card, headline="The run is being replayed." if report.replayed else "The checks are running.")
+
+
+def footer_of(report: ReportContent, card: Card | None = None, standing: Standing | None = None) -> Footer:
+    """Return the points, with everything that became known after `card` was shown."""
+    rows = _property_rows(replace(report, current=None))  # The footer changes only when a result arrives.
+    notes = [remark.marked_up for remark in remarks_below(report, card)]
+    if not report.is_complete:
+        points = "Replaying…" if report.replayed else "Counting points…"
+        return Footer(points, rows, " ".join(notes) or "You can edit meanwhile.")
+    points = f"{report.points} of {report.max_points} points{' (practice)' if report.practice else ''}"
+    more = [*_ways_to_repeat(report), Section("Practice score", report.practice_note)]
+    if standing and not (card and card.score):
+        notes = notes or standing.lines[:1]
+        more += [Section("Your points", standing.lines[0]), Section("To submit", standing.submission)]
+    sections = tuple(section for section in more if section.text)
+    return Footer("Replay of one run" if report.replayed else points, rows, " ".join(notes), sections)
+
+
+def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
+    """Return the notes that the card does not have, and say how to get past a failing step."""
+    shown = "\n".join((*card.notes, card.headline, card.detail)) if card else ""
+    remarks = [remark for remark in report.remarks(with_common_cause=False) if remark.marked_up not in shown]
+    climb = report.climb_in_progress
+    if climb is None:
+        return remarks
+    task = [prop for prop in report.asked if report.climb_of(report.task_of(prop)) is climb]
+    if report.is_complete and all(prop in report.passing for prop in task):
+        remarks.append(Remark(FULL_POINTS_ANYWAY))
+    elif any(prop in report.passing for prop in task):
+        remarks.append(Remark(POINTS_CAN_FALL))
+    for prop in report.failures[:1]:
+        call = report.calls(prop).check(only=prop.display_name)
+        remarks.append(Remark("To see a graded failure", call))
+    return remarks
+
+
+def _evidence_of(report: ReportContent, prop: Property) -> Evidence:
+    from ds101.labs.reports.card.evidence import graded_evidence
+
+    needed = [name for name in report.lab.parts if name in report.parts and name in (prop.needs or report.parts)]
+    return graded_evidence(report.findings[prop.title], report.debugger, {name: report.parts[name] for name in needed})
+
+
+def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
+    result = report.explanation(prop)
+    card = replace(
+        card,
+        status=_status(result),
+        label="Graded" if report.lab.graded else "Check",
+        subject=f"{prop.display_name} is still broken" if report.from_saved else prop.display_name,
+        notes=tuple(remark.text for remark in report.remarks(with_common_cause=False) if not remark.call),
+        evidence=replace(card.evidence, note=report.why_no_leads or card.evidence.note),
+    )
+    if report.outcome:
+        card = replace(card, label="Replay", subject=f"{prop.display_name} ({report.outcome.value})")
+    if report.outcome is ReplayOutcome.NOT_BROKEN:
+        return replace(
+            card, status=Status.OPEN, headline="This run did not break the property.", detail=result.headline
+        )
+    card = _with_message(card, result.headline or result.title)
+    if report.outcome is ReplayOutcome.NOT_APPLICABLE:
+        return replace(card, status=Status.OPEN)
+    if result.to_do or result.brief:
+        return card
+    if result.verdict is Verdict.INCONCLUSIVE:
+        return replace(card, label="Inconclusive", hint=result.title, properties=_property_rows(report))
+    card = replace(card, hint=result.hint)
+    if isinstance(result.evidence, Crash):
+        return card
+    if prop.title in report.ruled_out:
+        return replace(card, label="Lab rule", subject="", detail=f"{card.detail} {result.first_line}".strip())
+    if result.rule.denial if result.rule else result.denial:
+        return replace(card, headline=result.title, detail=f"{card.headline} {card.detail}".strip())
+    return replace(card, detail=f"{card.detail} Required: {result.first_line}".strip())
+
+
+def _success_card(card: Card, report: ReportContent, standing: Standing | None) -> Card:
+    tasks = whole_tasks(report)
+    sections = [Section("Next", standing.upcoming), Section("Your points", standing.scores)] if standing else []
+    if report.practice_note:
+        sections.append(Section("Practice score", report.practice_note))
+    elif standing:
+        more_seeds = report.calls(report.asked[-1]).check(seeds=5)
+        sections.append(Section("To be sure", "Grading uses other seeds. You can try more of them.", more_seeds))
+    if standing:
+        sections.append(Section("To submit", standing.submission))
+    return replace(
+        card,
+        status=Status.WORKS,
+        label="Task complete" if len(tasks) == 1 else "Passed",
+        headline="Every step works, and no run broke a property." if report.climbs else "No run broke a property.",
+        notes=report.notes,
+        properties=tuple(row._replace(statement="") for row in card.properties),
+        score=(report.points, report.max_points),
+        sections=tuple(section for section in sections if section.text),
+    )
+
+
+def _with_message(card: Card, message: str) -> Card:
+    """Divide a message into a short headline and its detail, without the line of code that the card marks."""
+    lines = message.strip().splitlines() or [""]
+    place = next(filter(None, map(LOCATION.fullmatch, lines[:2])), None)
+    if place and len(lines) > 1:
+        lines.remove(place[0])
+        code = card.evidence.code
+        if not (code and any(line.is_marked and line.number == int(place["number"]) for line in code.lines)):
+            card = replace(card, sections=(Section("Where", place[0].strip()),))
+    if len(lines[0]) > MAX_HEADLINE_LENGTH:
+        lines[:1] = SENTENCE_END.split(lines[0], maxsplit=1)
+    return replace(card, headline=lines[0], detail="\n".join(lines[1:]))
+
+
+def _ways_to_repeat(report: ReportContent) -> list[Section]:
+    """Return the tips, and then the reason and the call for each property that has lost its points."""
+    sections = [Section("Tip", tip.text, tip.call) for tip in report.suggestions()]
+    for prop in report.failures:
+        result = report.explanation(prop)
+        call = report.calls(prop).check(only=prop.display_name) if report.climb_in_progress else result.replay
+        if prop is report.problem and report.has_replay_line:
+            found = f"It was found after {result.looked}." if result.looked else ""
+            sections.append(Section("Replay line", f"This call repeats the run above. {found}".strip(), call))
+        else:
+            sections.append(Section(prop.display_name, report.reason_of(prop) or result.title, call))
+    return sections
+
+
+def _task_title(lab: Lab, task: int) -> str:
+    parts = join_names(part for part in lab.parts if lab.task_number(part) == task)
+    return f"Task {task} · {parts}" if lab.graded else parts
+
+
+def _status(result: CheckResult | None) -> Status:
+    return Status.OPEN if result is None or result.to_do else STATUSES[result.verdict]
+
+
+def _step_rows(climb: Climb) -> tuple[StepRow, ...]:
+    results = dict(enumerate(climb.results))
+    current = None if climb.is_complete else climb.next_index
+    steps = enumerate(climb.ladder.steps)
+    return tuple(StepRow(step.title, _status(results.get(index)), index == current) for index, step in steps)
+
+
+def _property_rows(report: ReportContent) -> tuple[PropertyRow, ...]:
+    by_symbol = {status.value: status for status in Status}
+    rows = []
+    for prop in report.asked:
+        status = by_symbol.get(report.symbol_beside_name(prop), Status.OPEN)
+        pending = report.progress_message if prop is report.current else "waiting"
+        outcome = report.status_of(prop, " of ") or pending
+        rows.append(PropertyRow(prop.display_name, status, outcome, prop.sentence, report.reason_of(prop)))
+    return tuple(rows)
+
+
+def _prerequisite_note(lab: Lab, climb: Climb) -> str:
+    earlier = climb.prerequisite
+    if earlier is None:
+        return ""
+    return (
+        f"This task builds on {lab.task_label(earlier.ladder.part)}, in which only {earlier.working} of "
+        f"{len(earlier.ladder.steps)} steps work. Finish that task first."
+    )

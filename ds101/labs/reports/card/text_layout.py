@@ -1,0 +1,140 @@
+"""The card and the points in a terminal. Only a call that the student may paste can exceed 80 columns."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from textwrap import wrap
+
+from ds101.labs.replays.text import LAST
+from ds101.labs.reports.card.composition import remarks_below
+from ds101.labs.reports.card.model import Card, Evidence, Status
+from ds101.labs.reports.content import ReportContent
+from ds101.labs.reports.standing import Standing
+from ds101.labs.reports.text_layout import property_lines
+from ds101.text import counted, join_names, plain, truncate
+from ds101.verdict import Verdict
+
+LINE_WIDTH = 80
+LABEL_WIDTH = 9
+MAX_PRINTED_LINES = 8
+MAX_VALUE_LENGTH = 270  # about four lines
+
+
+def card_text(card: Card) -> str:
+    """Return the whole card."""
+    return f"{head_text(card)}\n\n{body_text(card)}".rstrip()
+
+
+def head_text(card: Card) -> str:
+    """Return the task, what happened and the hint. They are known before the leads are."""
+    marks = [
+        f"[{number}]" if step.is_current else step.status.value if step.status is Status.WORKS else str(number)
+        for number, step in enumerate(card.steps, 1)
+    ]
+    lines = [
+        *_wrapped(f"{card.title}  {' '.join(marks)}"),
+        *_wrapped(f"{card.label}: {card.subject}" if card.subject else card.label),
+        *_wrapped(card.headline, f"{card.status.value} "),
+        *_wrapped(card.detail, "  "),
+        *_wrapped(f"Hint: {card.hint}" if card.hint and card.status is Status.FAILS else card.hint, "  "),
+    ]
+    return "\n".join(lines)
+
+
+def body_text(card: Card) -> str:
+    """Return the notes and the evidence. `points_text` says what follows a success."""
+    lines = [line for note in card.notes for line in _wrapped(note)]
+    if card.lists_steps:
+        steps = [f"{step.status.value} {number}. {step.title}" for number, step in enumerate(card.steps, 1)]
+        lines += _labeled("Steps", steps)
+    for section in () if card.score else card.sections:
+        lines += _wrapped(f"{section.title}: {section.text}")
+    return "\n".join([*lines, *_evidence_lines(card.evidence)])
+
+
+def points_text(report: ReportContent, card: Card | None, standing: Standing | None = None) -> str:
+    """Return the score, the properties of the card's task, a line for each other task, and what to do next."""
+    lines = [report.heading, *_wrapped(report.practice_note, "  ")]
+    for line in _result_lines(report):
+        lines += _wrapped(line.lstrip(), line.removesuffix(line.lstrip()))
+    for remark in remarks_below(report, card):
+        lines += [f"{remark.text}:", f"  {plain(remark.call)}"] if remark.call else _wrapped(remark.text)
+    for paragraph in (_options(report, card), *(standing.lines if standing else ())):
+        lines += _wrapped(paragraph)
+    return "\n".join(lines)
+
+
+def _evidence_lines(evidence: Evidence) -> Iterator[str]:
+    yield from _labeled("Run", evidence.run)
+    if code := evidence.code:
+        marked = next((f", line {line.number}" for line in code.lines if line.is_marked), "")
+        rows = [f"{'>' if line.is_marked else ' '}{line.number or '':>4}  {line.text}" for line in code.lines]
+        yield from _labeled("Code", [f"{code.title}: {code.source}{marked}", code.event, *rows])
+        yield from _labeled("Why", [code.reason])
+    if evidence.state:
+        values = [truncate(f"{name} = {value}", MAX_VALUE_LENGTH) for name, value in evidence.state]
+        yield from _labeled("State", [evidence.state_caption, *values])
+    if evidence.printed:
+        last = [f"{node}: {text}" if node else text for node, text in evidence.printed[-MAX_PRINTED_LINES:]]
+        omitted = evidence.unprinted + len(evidence.printed) - len(last)
+        earlier = f"… ({counted(omitted, 'earlier line')})" if omitted else ""
+        yield from _labeled("Printed", [earlier, *(truncate(line, MAX_VALUE_LENGTH) for line in last)])
+    yield from _labeled("Also", [truncate(lead, LINE_WIDTH - LABEL_WIDTH) for lead in evidence.other_leads])
+    yield from _wrapped(evidence.note)
+
+
+def _result_lines(report: ReportContent) -> Iterator[str]:
+    tasks = list(dict.fromkeys(map(report.task_of, report.asked)))
+    shown = report.task_of(report.problem) if report.problem else 0
+    if climb := report.climb_in_progress:
+        shown = report.lab.task_number(climb.ladder.part)
+    for task in tasks:
+        properties = [prop for prop in report.asked if report.task_of(prop) == task]
+        passing = [prop for prop in properties if prop in report.passing]
+        points = sum(prop.points for prop in passing)
+        if len(tasks) > 1:
+            label = report.lab.task_label(report.lab.last_part_of(properties[0]))
+            climb = report.climb_of(task)
+            steps = f", {climb.working} of {len(climb.ladder.steps)} steps" if climb else ""
+            yield f"  {label}: {points} of {sum(prop.points for prop in properties)}{steps}"
+            if task != shown:
+                continue
+        if passing:
+            line = f"  ✓ {', '.join(prop.display_name for prop in passing)}  ({points}/{points})"
+            fits = len(line) <= LINE_WIDTH or len(passing) == 1
+            yield line if fits else f"  ✓ {len(passing)} properties hold  ({points}/{points})"
+        # Fixing a graded failure will not settle an inconclusive check, so that keeps its reason.
+        with_reason = () if report.climb_in_progress else (Verdict.INCONCLUSIVE,)
+        yield from property_lines(report, [prop for prop in properties if prop in report.not_passing], with_reason)
+
+
+def _options(report: ReportContent, card: Card | None) -> str:
+    """Say how to get more. The options stand alone, because repeating the whole command would take many lines."""
+    if card is None or card.status is not Status.FAILS or not report.asked:
+        return ""
+    calls = report.calls(report.asked[0])
+    options = [f"{calls.options(verbose=True)} for the whole report"]
+    if report.can_replay_last:
+        options.append(f"{calls.options(replay=LAST)} to repeat only this run")
+    if card.evidence.debugger and report.command:
+        options.append(f"{calls.options(debugger='run.html')} to debug this run in a browser")
+    if report.step_for_pdb:
+        options.append(f"{calls.options(pdb=report.step_for_pdb)} to stop in pdb")
+    if report.from_saved:
+        options.append(f"{calls.options(fresh=True)} to search again")
+    return f"Add {join_names(options, 'or')}."
+
+
+def _labeled(label: str, entries: Iterable[str]) -> Iterator[str]:
+    for index, entry in enumerate(filter(None, entries)):
+        yield from _wrapped(entry, ("" if index else label).ljust(LABEL_WIDTH), hanging=2)
+
+
+def _wrapped(text: str, prefix: str = "", hanging: int = 0) -> Iterator[str]:
+    """Wrap text after a prefix, and replace the control characters with which it could alter the screen."""
+    indent = " " * (len(prefix) + hanging)
+    for line in text.split("\n"):
+        yield from wrap(
+            plain(line), LINE_WIDTH, initial_indent=prefix, subsequent_indent=indent, break_on_hyphens=False
+        )
+        prefix = indent
