@@ -191,6 +191,22 @@ def test_the_fast_pickler_writes_the_same_bytes_as_the_general_one(value):
     assert dumps_if_plain(log) == dumps(log)
 
 
+def test_the_fast_pickler_handles_each_definition_of_a_users_dataclass(storage):
+    for _ in range(2):
+
+        @dataclass(frozen=True)
+        class Entry:
+            value: object
+
+        entries = [Entry(1), Entry(Entry("a")), Log(entries=()), Entry]
+        assert dumps_if_plain(entries, user_classes=True) == dumps(entries)
+        assert dumps_if_plain(entries) is None
+        storage["key"] = Entry(1)
+        assert isinstance(storage["key"], Entry)
+        with pytest.raises(Mistake, match="which a node can't keep"):
+            storage["key"] = Entry(os.path.join)
+
+
 @pytest.mark.parametrize(
     "uncopyable", [threading.Lock(), lambda: None, os.path.join], ids=["lock", "lambda", "function"]
 )
