@@ -27,6 +27,7 @@ Infrastructure and course material:
 
 - processes/, proxy/  running any function as a process, and a TCP proxy that injects faults
 - errors.py           the exceptions that ds101 raises
+- capture.py          capturing what a run prints and logs
 - console.py          output that works in any terminal encoding
 - host.py, browser/   detecting a notebook or a browser, and running cells in a browser
 - text.py             formatting counts, lists of names and durations

@@ -88,8 +88,11 @@ class CheckResult:
         missed_aims: A sentence for each stage of a lab's property in which most trials did not reach their situation.
         undiagnosed: The result before a beginner's mistake replaced its explanation, if another bug may be the cause.
             A verbose report shows that result instead.
+        location: The file, line and function of the beginner's mistake that the headline describes.
         has_stock_hint: True if the hint comes from one of the library's checks. Such a hint is written for someone who
             is debugging a protocol, so a notebook omits it when it displays the result by itself.
+        printed: For a lab's failure that the debugger cannot record, the last lines that its run printed. Each is
+            paired with the name of its node or an empty string. None means that the output is unknown.
     """
 
     verdict: Verdict
@@ -111,7 +114,9 @@ class CheckResult:
     brief: bool = field(default=False, repr=False)
     missed_aims: tuple[str, ...] = field(default=(), repr=False)
     undiagnosed: CheckResult | None = field(default=None, repr=False, compare=False, kw_only=True)
+    location: tuple[str, int, str] | None = field(default=None, repr=False, compare=False, kw_only=True)
     has_stock_hint: bool = field(default=False, repr=False, compare=False, kw_only=True)
+    printed: tuple[tuple[str, str], ...] | None = field(default=None, repr=False, compare=False, kw_only=True)
 
     @property
     def first_line(self) -> str:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import io
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import redirect_stdout, suppress
+from contextlib import suppress
 from itertools import chain, islice
 from math import inf
 
+from ds101.capture import capturing
 from ds101.checks.wrong_reply import rejected_reply
 from ds101.debugger.conditions import compared_names
 from ds101.debugger.facts import Profiler, StepProfile
@@ -59,7 +59,7 @@ def find_leads(
     steps = {step.event.id: step for step in recording.steps if step.lines and step.event.at <= until}
     profiler = Profiler(compared_names(recording.sources), deadline, labels or {})
     # The deadline is checked only between steps, so a handler that is stuck gets as little time as possible.
-    with redirect_stdout(io.StringIO()), handler_timeout(MIN_HANDLER_TIMEOUT):
+    with capturing(), handler_timeout(MIN_HANDLER_TIMEOUT):
         spectrum = _compare(recording, steps, similar, others, profiler)
     own_steps = list(steps.values())
     reply = rejected_reply(recording.trace, evidence)

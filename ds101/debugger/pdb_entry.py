@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import bdb
-import io
 import signal
 import sys
 from contextlib import redirect_stdout, suppress
 from types import FrameType
 from typing import Any
 
+from ds101.capture import capturing, diverted_to
 from ds101.console import printable
 from ds101.debugger.line_tracer import is_own_frame
 from ds101.debugger.recording import Recording
@@ -51,12 +51,12 @@ def enter_pdb(recording: Recording, step: int) -> None:
             call.run()
             return
         was_reached = True
-        with redirect_stdout(console):
+        with redirect_stdout(console), diverted_to(None):
             _run_in_debugger(debugger, call)
         raise _Finished
 
     # The run that was cut short may fail in any way.
-    with observing_steps(observe), redirect_stdout(io.StringIO()), suppress(Exception):
+    with observing_steps(observe), capturing(), suppress(Exception):
         recording.repeat()
     if not was_reached:
         raise Mistake(f"Step {step} did not occur when the run was repeated, so the nodes are not deterministic.")

@@ -14,6 +14,7 @@ from time import process_time
 from types import CodeType
 from typing import Any, NamedTuple, TextIO
 
+from ds101.capture import capturing, current_sink, diverted_to, forget_warnings
 from ds101.debugger.line_tracer import Line, LineTracer
 from ds101.errors import Ds101Error, Mistake
 from ds101.event import number_steps
@@ -70,8 +71,9 @@ class Step:
             attributes and storage keys that belong to a lab are not recorded.
         storage: The storage keys that changed.
         sends: The messages that were sent.
-        printed: The output of `print`.
+        printed: What the handler wrote to standard output and standard error, including logging and warnings.
         has_notes: Whether the user's code called `self.log`. The notes are in the trace.
+        output: The printed text and those notes, in the order in which they were written.
     """
 
     number: int
@@ -84,6 +86,7 @@ class Step:
     sends: tuple[Send, ...]
     printed: str
     has_notes: bool = False
+    output: str = ""
 
 
 def _cannot_repeat() -> Trace:
@@ -127,7 +130,7 @@ def record(run: Callable[[], Trace], deadline: float = inf) -> Recording:
     """
     recorder = _Recorder(deadline)
     try:
-        with observing_steps(recorder.observe), redirect_stdout(_Output(None)):
+        with observing_steps(recorder.observe), capturing():
             trace = run()
     except Ds101Error:
         if not recorder.is_cut_short:
@@ -138,20 +141,30 @@ def record(run: Callable[[], Trace], deadline: float = inf) -> Recording:
 
 
 class _Output(io.TextIOBase):
-    """A text stream that keeps the beginning of what it receives, and forwards all of it."""
+    """The standard output of one step. The model checker turns its lines into events, so it forwards them too."""
 
-    def __init__(self, forward_to: TextIO | None) -> None:
+    def __init__(self, forward_to: TextIO) -> None:
         self.text = ""
+        self.with_notes = ""
         self._forward_to = forward_to
+
+    def keep(self, text: str) -> None:
+        self.text += text[: MAX_PRINTED - len(self.text)]
+        self.note(text, end="")
+
+    def note(self, text: str, end: str = "\n") -> None:
+        self.with_notes += (text + end)[: MAX_PRINTED - len(self.with_notes)]
 
     def writable(self) -> bool:
         return True
 
     def write(self, text: str) -> int:
-        self.text += text[: MAX_PRINTED - len(self.text)]
-        if self._forward_to is not None:
-            self._forward_to.write(text)
-        return len(text)
+        # A logging handler may keep this stream, and use it in a later step or after the run.
+        if (sink := current_sink.get()) is None:
+            return self._forward_to.write(text)
+        sink(text)
+        with diverted_to(lambda _: None):
+            return self._forward_to.write(text)
 
 
 class _Recorder:
@@ -167,10 +180,11 @@ class _Recorder:
             self.is_cut_short = True
             raise TimeoutError(TOO_LONG)
         trigger = "" if call.trigger is None else stable_repr(call.trigger)  # The handler may modify the message.
-        tracer = LineTracer(call)
-        output = _Output(sys.stdout)  # The model checker turns the forwarded lines into events.
+        output = _Output(sys.stdout)
+        tracer = LineTracer(call, output.note)
+        forget_warnings()
         try:
-            with redirect_stdout(output):
+            with redirect_stdout(output), diverted_to(output.keep):
                 tracer.run()
         finally:
             name = call.node.id
@@ -185,6 +199,7 @@ class _Recorder:
                 sends=(),
                 printed=output.text,
                 has_notes=tracer.has_notes,
+                output=output.with_notes,
             )
             self._steps[call.event] = step, [line for _, line in tracer.sends]
 

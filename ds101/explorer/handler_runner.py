@@ -130,8 +130,9 @@ class HandlerRunner:
         current_handler.node = self.name
         current_handler.perturbed = perturbed
         current_handler.keeps_order = keeps_order
+        stdout = CapturedStdout(context)
         try:
-            with redirect_stdout(CapturedStdout(context)), perturbed_hashes(perturbed), reordering or nullcontext():
+            with stdout, redirect_stdout(stdout), perturbed_hashes(perturbed), reordering or nullcontext():
                 self._call_handler(node, event, event_id, reordering)
         except (KeyboardInterrupt, NondeterminismError):
             raise  # Neither is a bug in the protocol, so neither may become a counterexample.

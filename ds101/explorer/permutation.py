@@ -10,6 +10,7 @@ from typing import NoReturn
 import msgspec
 
 from ds101.canonical.form import CanonicalValue, renamed
+from ds101.capture import diverted_to
 from ds101.explorer.clients import ClientLocal, ClientOperation
 from ds101.explorer.components import WIDTH
 from ds101.explorer.message_table import Envelope, bits_of
@@ -23,7 +24,8 @@ from ds101.world.effects import TimerKey, encode_json
 
 def restart_without_symmetry(problem: str) -> NoReturn:
     """Warn that the reduction would be unsound, and start the search again without it."""
-    warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
+    with diverted_to(None):
+        warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
     raise RestartSearch("names")
 
 

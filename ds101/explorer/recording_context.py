@@ -201,11 +201,18 @@ class CapturedStdout(io.TextIOBase):
 
     def __init__(self, context: RecordingContext) -> None:
         self._context, self._line = context, ""
+        self._replaced = sys.stdout
+
+    def flush(self) -> None:
+        if self.closed:
+            self._replaced.flush()
 
     def writable(self) -> bool:
         return True
 
     def write(self, text: str) -> int:
+        if self.closed:  # A logging handler has kept this stream.
+            return self._replaced.write(text)
         *lines, self._line = (self._line + text).split("\n")
         self._context.effects += map(Printed, lines)
         return len(text)

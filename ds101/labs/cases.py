@@ -7,24 +7,31 @@ and `check(trial, case)` runs one test case inside it.
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import chain
 from typing import Any
 
 import msgspec
 
+from ds101.capture import Tail, capturing, forget_warnings
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
+from ds101.console import printable
 from ds101.errors import LaunchError, Mistake, NodeError
 from ds101.host import IN_BROWSER
+from ds101.labs.isolated_call import runner_of
 from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.model.crashes import crash_in
+from ds101.processes.launcher import catch_up
 from ds101.shrink import shrink
 from ds101.text import counted
 from ds101.verdict import Verdict
 
 MAX_SHRINK_ATTEMPTS = 200  # Each attempt runs one more test case.
+
+TryCase = Callable[[Any], CheckResult]
 
 LOADS = Requirement(
     "A part can be loaded in a separate process.",
@@ -86,46 +93,56 @@ def _check_property(prop: Property, parts: Parts, effort: Effort, verbose: bool)
     (part_name,) = prop.needs
     replayed = _parse_case(prop, effort.replay) if effort.replay else None
     try:
-        with prop.data["trial"](parts[part_name], verbose) as trial:
-            if replayed is not None:
-                return _try_case(prop, trial, replayed)
-            cases_by_seed = (prop.data["cases"](random, effort.size) for random in effort.generators(prop.title))
-            return _search(prop, trial, chain.from_iterable(cases_by_seed))
+        with capturing() as output, prop.data["trial"](parts[part_name], verbose) as trial:
+            try_case = partial(_try_case, prop, trial, output)
+            if replayed is None:
+                cases_by_seed = (prop.data["cases"](random, effort.size) for random in effort.generators(prop.title))
+                result = _search(prop, try_case, chain.from_iterable(cases_by_seed))
+            else:
+                result = try_case(replayed)
     except (Mistake, NodeError) as error:  # The part could not be pickled, or it crashed while it was being loaded.
         return broken(str(error), evidence=crash_in(error), rule=LOADS)
     except (LaunchError, OSError) as error:  # The check's own sockets, files or processes failed.
         reason = f"The check could not be completed on this machine ({error}). Run it again."
         return inconclusive(reason) if replayed is None else not_applicable(reason)
+    if verbose and result.verdict is not Verdict.BROKEN:  # Only the report of a failure includes the output.
+        print(printable(output.take()), end="")
+    return result if runner_of(parts[part_name]) is None else replace(result, printed=None)
 
 
-def _search(prop: Property, trial: Any, cases: Iterator[Any]) -> CheckResult:
+def _search(prop: Property, try_case: TryCase, cases: Iterator[Any]) -> CheckResult:
     last = inconclusive("No test cases were generated for this property.")
     undecided: CheckResult | None = None
     count = 0
     for count, case in enumerate(cases, start=1):
-        last = _try_case(prop, trial, case)
+        last = try_case(case)
         if last.verdict is Verdict.BROKEN:
-            failure = last if last.to_do else _shrink_case(prop, trial, case, last)
+            failure = last if last.to_do else _shrink_case(prop, try_case, case, last)
             return replace(failure, looked=counted(count, "case"))
         if last.verdict is Verdict.INCONCLUSIVE:
             undecided = last
     return replace(last if undecided is None else undecided, looked=counted(count, "case"))
 
 
-def _shrink_case(prop: Property, trial: Any, case: Any, finding: CheckResult) -> CheckResult:
+def _shrink_case(prop: Property, try_case: TryCase, case: Any, finding: CheckResult) -> CheckResult:
     """Return the result of the simplest test case that still breaks the property."""
     if "simpler" not in prop.data:
         return finding
     return shrink(
         (case, finding),
-        lambda attempt: ((simpler, _try_case(prop, trial, simpler)) for simpler in prop.data["simpler"](attempt[0])),
+        lambda attempt: ((simpler, try_case(simpler)) for simpler in prop.data["simpler"](attempt[0])),
         lambda attempt: attempt[1].verdict is Verdict.BROKEN,
         range(MAX_SHRINK_ATTEMPTS),
     )[1]
 
 
-def _try_case(prop: Property, trial: Any, case: Any) -> CheckResult:
+def _try_case(prop: Property, trial: Any, output: Tail, case: Any) -> CheckResult:
+    output.take()
+    forget_warnings()
     finding: CheckResult = prop.check(trial, case)
+    catch_up()  # Otherwise, a line that is still in flight would be attributed to the next case.
+    if finding.verdict is Verdict.BROKEN:
+        finding = replace(finding, printed=output.printed)
     return replace(finding, replay=f"{prop.title} {msgspec.json.encode(case).decode()}")
 
 

@@ -10,17 +10,19 @@
 
 from __future__ import annotations
 
-import io
 import pickle
 import socket
+import sys
 import threading
+import time
 from collections.abc import Callable
-from contextlib import redirect_stdout, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from multiprocessing import AuthenticationError
 from multiprocessing.connection import Connection
 from typing import Any, NoReturn, Protocol
 
+from ds101.capture import Tail, current_sink, diverted_to, forget_warnings
 from ds101.errors import Crash, CrashKind, LaunchError, NodeError
 from ds101.model.crashes import crash_of
 from ds101.model.source_location import SourceLocation
@@ -28,8 +30,10 @@ from ds101.model.state import IMMUTABLE
 from ds101.processes import Process, spawn
 from ds101.processes.authentication import accept_authenticated, connect_authenticated, new_key
 from ds101.processes.link import accept_from_child
+from ds101.processes.log_levels import reset_record_count
 
 STARTUP_TIMEOUT = 30.0  # In seconds. A process normally starts within milliseconds.
+OUTPUT_INTERVAL = 0.05  # In seconds.
 
 
 @dataclass(frozen=True)
@@ -132,8 +136,8 @@ def start_process(function: Callable[..., Any], *arguments: Any, name: str) -> P
 class IsolatedWorker:
     """A process that calls `function(*first, *arguments)` on request, one call at a time, each with a timeout.
 
-    If the process times out or exits, the next call starts a new one. Its printed output is shown only if `verbose` is
-    true.
+    If the process times out or exits, the next call starts a new one. Its printed output goes to the enclosing
+    `capturing` block. Without one, it is shown only if `verbose` is true.
     """
 
     def __init__(
@@ -193,9 +197,10 @@ class IsolatedWorker:
 
     def _start(self) -> None:
         key = new_key()
-        with socket.create_server(("127.0.0.1", 0)) as listener:
+        sink = current_sink.get() or (None if self.verbose else Tail().write)
+        with socket.create_server(("127.0.0.1", 0)) as listener, diverted_to(sink):
             process = self.process = spawn(
-                _serve, listener.getsockname(), key, self.function, self.first, self.verbose, name=self.name
+                _serve, listener.getsockname(), key, self.function, self.first, name=self.name
             )
             channel = accept_authenticated(listener, key, lambda: process.alive, STARTUP_TIMEOUT)
             self.channel = channel or _fail_start(process)
@@ -221,22 +226,48 @@ def _fail_start(process: Process) -> NoReturn:
     )
 
 
-def _serve(
-    address: tuple[str, int], key: bytes, function: Callable[..., Any], first: tuple[Any, ...], verbose: bool
-) -> None:
+def _serve(address: tuple[str, int], key: bytes, function: Callable[..., Any], first: tuple[Any, ...]) -> None:
     """Run in the worker process: answer calls until the caller closes the connection."""
     with suppress(AuthenticationError, EOFError, OSError), connect_authenticated(address, key) as channel:
+        send_output = _batch_output()
         while True:
             arguments = pickle.loads(channel.recv_bytes())
-            channel.send_bytes(pickle.dumps(_call(function, (*first, *arguments), verbose)))
+            forget_warnings()
+            reset_record_count()
+            try:
+                outcome = _call(function, (*first, *arguments))
+            finally:
+                send_output()
+            channel.send_bytes(pickle.dumps(outcome))
 
 
-def _call(function: Callable[..., Any], arguments: tuple[Any, ...], verbose: bool) -> Outcome:
+def _batch_output() -> Callable[[], None]:
+    """Send this process's output in batches, and return a function that sends the rest.
+
+    Sending each line would slow down a call that is timed, and sending only at the end would lose that of a stuck call.
+    """
+    tail, lock = Tail(), threading.Lock()
+    write, flush = sys.stdout.write, sys.stdout.flush
+    vars(sys.stdout).update(write=tail.write, flush=lambda: None)  # Standard error is the same object.
+
+    def send() -> None:
+        with lock:
+            write(tail.take())
+            flush()
+
+    def send_regularly() -> None:
+        while True:
+            time.sleep(OUTPUT_INTERVAL)
+            with lock:
+                write(tail.take())
+
+    threading.Thread(target=send_regularly, name="output", daemon=True).start()
+    return send
+
+
+def _call(function: Callable[..., Any], arguments: tuple[Any, ...]) -> Outcome:
     try:
-        if verbose:
-            return Returned(make_portable(function(*arguments)))
-        with redirect_stdout(io.StringIO()):
-            return Returned(make_portable(function(*arguments)))
+        return Returned(make_portable(function(*arguments)))
     except Exception as error:
         return capture_error(error)
 

@@ -27,6 +27,7 @@ doubler | 42
 - event_loop.py        the event loop of nodes, clients and proxies
 - timer_resolution.py  high-resolution timers on Windows
 - output.py            shows the output of processes under the running cell
+- log_levels.py        passes the levels of loggers to a process whose output is captured
 - progress.py          a progress line for long-running work
 - capacity.py          the available CPU cores and memory, including container limits
 - open_files.py        raises the limit on open files

@@ -31,6 +31,7 @@ from ds101.model.crashes import crash_of
 from ds101.model.module_names import reset_main
 from ds101.model.source_location import user_frames
 from ds101.processes.disk import Disk
+from ds101.processes.log_levels import adopt_levels
 from ds101.processes.output import PART, PRINTED, RAISED, READY
 from ds101.processes.timer_resolution import request_fine_timers
 
@@ -40,6 +41,7 @@ if sys.platform == "linux":
 MAX_MESSAGE_BYTES = (
     4_000  # Pipe writes of up to 4,096 bytes are atomic, so a stopped process leaves no partial message.
 )
+MAX_LINE_CHARS = 10_000_000  # A line that never ends must not exhaust the memory.
 MAX_ERROR_CHARS = 1_000  # This keeps the report of an exception within the same limit.
 
 
@@ -70,7 +72,10 @@ def run_child(title: str, payload: bytes, output: Connection, disk: Disk | None,
     sys.stdout = sys.stderr = printer = _Printer(output)
     this_process = SpawnedProcess(os.getpid(), printer.send)
     try:
-        path, directory, body = pickle.loads(payload)
+        call, log_levels = pickle.loads(payload)
+        if log_levels:
+            adopt_levels(log_levels)
+        path, directory, body = pickle.loads(call)
         sys.path[:] = path
         os.chdir(directory)
         reset_main()
@@ -146,6 +151,9 @@ class _Printer(io.TextIOBase):
     def write(self, text: str) -> int:
         with self._lock:
             *lines, self._line = (self._line + text).split("\n")
+            if len(self._line) > MAX_LINE_CHARS:
+                lines.append(self._line)
+                self._line = ""
             if lines:
                 self._send("\n".join(lines))
         return len(text)

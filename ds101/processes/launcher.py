@@ -19,6 +19,7 @@ from typing import Any
 
 import psutil
 
+from ds101.capture import current_sink
 from ds101.errors import LaunchError
 from ds101.model.code_transfer import pickle_call
 from ds101.model.crashes import node_error
@@ -26,6 +27,7 @@ from ds101.processes import output
 from ds101.processes.authentication import accept_authenticated, new_key
 from ds101.processes.descendants import Descendants
 from ds101.processes.interrupts import InterruptSafeLock, OneShotEvent, done_event, uninterrupted
+from ds101.processes.log_levels import lowered_levels
 from ds101.processes.process import KILLED, Process, ProcessHandle, exit_code_of
 from ds101.processes.timer_resolution import request_fine_timers
 
@@ -72,10 +74,11 @@ def start_all(specs: list[tuple[Process, str, bytes, str | None]]) -> None:
     """
     output.flush_after_each_cell(catch_up)
     launcher = Launcher.current()
+    log_levels = lowered_levels() if current_sink.get() else {}
     with uninterrupted:
         try:
             for process, title, payload, disk in specs:
-                launcher.spawn(process._handle, title, payload, disk)
+                launcher.spawn(process._handle, title, pickle.dumps((payload, log_levels)), disk)
             for process, *_ in specs:
                 _await_start(process._handle)
         except BaseException:
@@ -272,7 +275,7 @@ class Launcher:
         if kind == output.PART:
             self.parts[key] = self.parts.get(key, b"") + rest
         elif kind == output.PRINTED:
-            output.put(handle.name, (self.parts.pop(key, b"") + rest).decode())
+            output.put(handle.name, (self.parts.pop(key, b"") + rest).decode(), handle.sink)
         elif kind == output.OWNS:
             _track_descendants(handle, *rest.decode().split())
         else:

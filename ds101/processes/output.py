@@ -11,6 +11,7 @@ import threading
 from collections import deque
 from collections.abc import Callable
 
+from ds101.capture import Sink, current_sink
 from ds101.console import printable
 from ds101.processes.interrupts import uninterrupted
 
@@ -29,9 +30,13 @@ _lock = threading.Lock()
 _hooked = False
 
 
-def put(name: str, text: str) -> None:
-    """Buffer text that the process `name` has printed."""
+def put(name: str, text: str, sink: Sink | None = None) -> None:
+    """Buffer text that the process `name` has printed, or pass it to the sink that captures the process's output."""
     global _dropped
+    if sink is not None:
+        for line in text.split("\n"):
+            sink(f"{name} | {line}\n")
+        return
     with _lock:
         for line in text.split("\n"):
             _dropped += len(_lines) == MAX_LINES
@@ -41,7 +46,7 @@ def put(name: str, text: str) -> None:
 def flush() -> None:
     """Print the buffered lines from the calling thread."""
     global _dropped
-    if not _lines:
+    if not _lines or current_sink.get() is not None:  # These lines do not belong to a run that is being captured.
         return
     with uninterrupted:  # Lines that have been removed from the buffer must not be lost.
         with _lock:

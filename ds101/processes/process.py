@@ -15,6 +15,7 @@ from typing import Any, NoReturn
 
 import psutil
 
+from ds101.capture import current_sink
 from ds101.errors import LaunchError, Mistake, NodeError, Timeout
 from ds101.processes import output
 from ds101.processes.descendants import STOPPED_STATES, Descendants
@@ -36,6 +37,7 @@ class ProcessHandle:
 
     def __init__(self, name: str, on_exit: Callable[[int], None] | None) -> None:
         self.name, self.on_exit = name, on_exit
+        self.sink = current_sink.get()
         self.started: Future[int] = Future()
         self.ended = OneShotEvent()
         self.start_requested = False  # Once this is True, `ended` is certain to be set eventually.

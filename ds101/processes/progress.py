@@ -8,6 +8,7 @@ from contextvars import ContextVar
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
+from ds101.capture import diverted_to
 from ds101.host import IN_BROWSER, Display, notebook_display
 
 if TYPE_CHECKING:  # rich is imported on demand, because most processes never show progress.
@@ -51,6 +52,7 @@ class ProgressLine:
         """Return whether the line should be updated, `elapsed` seconds after the work began."""
         return elapsed >= self._next
 
+    @diverted_to(None)
     def show(self, text: str, elapsed: float) -> None:
         """Update the line, provided that there is a listener, a terminal or a notebook to show it."""
         self._next = elapsed + UPDATE_INTERVAL
@@ -69,6 +71,7 @@ class ProgressLine:
     def __enter__(self) -> ProgressLine:
         return self
 
+    @diverted_to(None)
     def __exit__(self, *_: object) -> None:
         if self._line is not None:
             self._line.stop()

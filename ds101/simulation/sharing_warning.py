@@ -6,6 +6,7 @@ import os
 import warnings
 from collections.abc import Iterable
 
+from ds101.capture import diverted_to
 from ds101.errors import SharedVariableWarning
 from ds101.host import notebook_display
 from ds101.model.source_location import current_user_frame
@@ -43,6 +44,7 @@ def warn_once(names: Iterable[str], files: Iterable[str]) -> None:
         _warn(message)
 
 
+@diverted_to(None)
 def _warn(message: str) -> None:
     frame = current_user_frame()
     file, line = frame.f_code.co_filename, frame.f_lineno

@@ -83,6 +83,7 @@ class Run:
         settings: The trial's settings.
         crash_sites: The times at which each node passed each crash site, in a simulation.
         audits: The adversary's tests of availability, if the trial has a script.
+        printed: In a lab's check, the last lines of output, each paired with the name of its node or an empty string.
     """
 
     trace: Trace
@@ -95,6 +96,7 @@ class Run:
     settings: Settings = field(default_factory=dict, repr=False)
     crash_sites: Visits = field(default_factory=dict, repr=False)
     audits: tuple[Audit, ...] = field(default=(), repr=False)
+    printed: tuple[tuple[str, str], ...] = field(default=(), repr=False, compare=False, kw_only=True)
 
     def sent(self, kind: type[Message] | str, **fields: Any) -> Iterator[Sent]:
         """Iterate over the matching messages, in the order in which they were sent.

@@ -137,7 +137,7 @@ class Loader:
             self._skipped.append(f"{reason} in {_place(cell, statement.lineno)}")
             return True
         try:
-            with redirect_stdout(io.StringIO()), _without_input():
+            with _without_output(), _without_input():
                 run_with_timeout(lambda: self._execute(cell, statement))
         except (Exception, SystemExit) as error:
             message = f"{cell.name}, line {statement.lineno}: {type(error).__name__}: {str(error).rstrip('.')}."
@@ -207,6 +207,18 @@ def _as_main(module: ModuleType) -> Iterator[None]:
         yield
     finally:
         sys.modules["__main__"] = original
+
+
+@contextmanager
+def _without_output() -> Iterator[None]:
+    """Hide standard output. A logging handler that keeps the stream writes to standard error afterward."""
+    with redirect_stdout(io.StringIO()) as stream:
+        yield
+    vars(stream)["write"] = _write_to_stderr
+
+
+def _write_to_stderr(text: str) -> int:
+    return sys.stderr.write(text)
 
 
 @contextmanager

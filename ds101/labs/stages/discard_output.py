@@ -1,20 +1,16 @@
-"""Suppress what nodes print during thousands of trials. A counterexample still shows the output of its own run."""
+"""Keep the output of a run off the screen, so that a report can show the output of its own run and no other."""
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
-from contextlib import contextmanager, redirect_stdout
+from contextlib import contextmanager
 
-from ds101.processes import output
+from ds101.capture import Tail, capturing, forget_warnings
 
 
 @contextmanager
-def discard_output() -> Iterator[None]:
-    """Discard standard output inside the block, including the output of node processes."""
-    output.flush()  # Output that is already pending must still be shown.
-    with open(os.devnull, "w", encoding="utf-8", errors="replace") as devnull, redirect_stdout(devnull):
-        try:
-            yield
-        finally:
-            output.flush()
+def discard_output() -> Iterator[Tail]:
+    """Hide all output inside the block and yield its end, which includes warnings that earlier runs also gave."""
+    forget_warnings()
+    with capturing() as output:
+        yield output

@@ -56,6 +56,7 @@ class TrialFailure(Failure):
         nodes = nodes_for(self.stage, parts)
         classes = self.source.classes(nodes)
         if self.is_slow:
+            result = replace(result, printed=self.run.printed or None)
             return explain_run(prop, result, self._slow_run(nodes, self.run).trace, self.replay_line(prop), classes)
         check = same_failure(prop, self.run)
         with ShrinkBudget(self._shrink_work(), MAX_SHRINK_RUNS) as budget:
@@ -64,7 +65,7 @@ class TrialFailure(Failure):
             line = ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, shrunk.line())
             return explain_run(prop, self._shrunk_result(result, shrunk.answer), shrunk.run.trace, line, classes)
         run = self.run if prop.is_liveness else truncate_at_violation(self.run, check)
-        result = self._unshrunk_result(result, partial(check, run))
+        result = replace(self._unshrunk_result(result, partial(check, run)), printed=self.run.printed or None)
         return explain_run(prop, result, run.trace, self.replay_line(prop), classes)
 
     def _shrink_work(self) -> int:

@@ -9,6 +9,7 @@ from queue import SimpleQueue
 from threading import Lock
 from typing import Any
 
+from ds101.capture import Tail, diverted_to
 from ds101.cluster.cluster import Cluster
 from ds101.errors import LaunchError, Mistake, Timeout
 from ds101.model.node import Node
@@ -61,15 +62,17 @@ def run_on_cluster(trial: Trial, nodes: Nodes, start: Callable[..., Cluster] = C
         clusters.append(start(*arguments, **options))
         return clusters[0]
 
+    output = Tail()
     try:
-        run = trial.run_unchecked(nodes, start_and_register)
+        with diverted_to(output.write):
+            run = trial.run_unchecked(nodes, start_and_register)
     except Timeout as error:
         raise LaunchError("The node processes took too long to restart or to respond.") from error
     if run.error is None and (lost := clusters[0]._engine.reports.unexpected_exits):
         raise LaunchError(f"The process of {lost[0]} was ended by something other than the check.")
     if run.error is None and run.trace.cut:
         raise LaunchError(f"{run.trace.cut:,} events of the run could not be recorded.")
-    return run
+    return replace(run, printed=output.printed)
 
 
 def _wait_for(futures: Iterable[Future[Any]]) -> None:

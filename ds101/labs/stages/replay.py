@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ds101.capture import capturing
 from ds101.checks.result import CheckResult
 from ds101.errors import Mistake, NodeError
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
@@ -121,7 +122,8 @@ def _explained(parsed: Replay) -> CheckResult:
     if parsed.line.runtime is Runtime.PROCESSES and IN_BROWSER:
         return not_applicable(NO_PROCESSES)
     try:
-        result, trace = parsed.perform()
+        with capturing():
+            result, trace = parsed.perform()
     except HarnessError as error:
         return not_applicable(str(error))
     return explain_run(parsed.prop, result, trace, parsed.line, parsed.classes())
@@ -131,7 +133,8 @@ def _up_to_impossible_step(parsed: Replay, error: ImpossibleStep) -> CheckResult
     """Return the crash that made a step impossible, or else the result that the run is no longer applicable."""
     if error.before:
         line = parsed.line.with_run(parsed.line.trial, error.before)
-        result, trace = replace(parsed, line=line).perform()
+        with capturing():
+            result, trace = replace(parsed, line=line).perform()
         if result.verdict is Verdict.BROKEN and any(event.kind == "error" for event in trace):
             return explain_run(parsed.prop, result, trace, parsed.line, parsed.classes())
     return not_applicable(

@@ -62,7 +62,7 @@ def test_the_child_is_accepted_after_a_peer_with_another_key(listener):
 def test_a_worker_runs_no_code_for_a_peer_that_fakes_the_handshake(listener):
     calls = []
     with ThreadPoolExecutor() as pool:
-        worker = pool.submit(isolated_call._serve, listener.getsockname(), new_key(), calls.append, (), True)
+        worker = pool.submit(isolated_call._serve, listener.getsockname(), new_key(), calls.append, ())
         with Connection(listener.accept()[0].detach()) as impostor:
             impostor.send_bytes(b"#CHALLENGE#" + bytes(20))
             impostor.recv_bytes()

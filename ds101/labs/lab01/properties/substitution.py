@@ -12,6 +12,7 @@ from functools import wraps
 from random import Random
 from typing import Any
 
+from ds101.capture import capturing
 from ds101.checks.result import CheckResult
 from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
 from ds101.labs.lab01.given import Replacements
@@ -101,11 +102,11 @@ class DependentPart:
         return bool(self.replacements)
 
     def _run(self, function: Callable[..., Any]) -> Outcome:
-        with IsolatedWorker(function, self.part) as worker:
+        with capturing(), IsolatedWorker(function, self.part) as worker:
             return worker.ask(timeout=CALL_TIMEOUT)
 
     def _is_buggy(self, dependency: Dependency) -> bool:
-        with IsolatedWorker(dependency.call, self.part) as worker:
+        with capturing(), IsolatedWorker(dependency.call, self.part) as worker:
             return any(
                 prop.check(worker, case).verdict is Verdict.BROKEN
                 for prop in dependency.properties
