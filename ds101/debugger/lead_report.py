@@ -22,8 +22,8 @@ from ds101.model.codec_base import DecodeError
 from ds101.model.stable_text import stable_repr
 from ds101.text import duration, plain, truncate
 
-TITLE = "Steps to look at first"
-CAVEAT = "These are leads, not proof. For each step, ask whether the node did the right thing in that state."
+TITLE = "Events to look at first"
+CAVEAT = "These are leads, not proof. For each event, ask whether the node did the right thing in that state."
 MAX_TEXT = 240  # The number of characters of one message, value or line of code that are shown.
 MAX_VALUE = 110  # The same for each side of a change.
 MAX_DETAILS = 8  # The number of changes, of messages and of lines of output that are shown for one step.
@@ -54,7 +54,7 @@ def leads_as_text(recording: Recording, leads: Sequence[Lead]) -> str:
     """Render the leads as plain text. The lines that ran are marked with `>`."""
     lines = [TITLE, "", f"  {CAVEAT} The lines that ran are marked with >."]
     for lead in leads:
-        lines += ["", f"  {_heading(recording, lead)}"]
+        lines += ["", f"  {heading_of(recording, lead)}"]
         lines += [f"     {label + ':':9}{text}" for label, text in _details(recording, lead)]
         lines += ["", *(f"     {line}".rstrip() for line in _source(recording, lead.step))]
     return "\n".join(lines)
@@ -68,10 +68,10 @@ def leads_as_short_text(recording: Recording, leads: Sequence[Lead]) -> str:
     return "\n".join(
         [
             f"{TITLE} (leads, not proof; > marks the lines that ran)",
-            f"  {_heading(recording, first)}",
+            f"  {heading_of(recording, first)}",
             *(f"     {label + ':':9}{'; '.join(text for _, text in entries)}" for label, entries in details),
             *(f"  {line}" for line in source if line.text),
-            *(truncate(f"  {_heading(recording, lead)}", LINE_WIDTH) for lead in others),
+            *(truncate(f"  {heading_of(recording, lead)}", LINE_WIDTH) for lead in others),
         ]
     )
 
@@ -93,12 +93,13 @@ def _card(recording: Recording, lead: Lead) -> str:
         for line in _source(recording, lead.step)
     )
     return (
-        f'<div style="{CARD_STYLE}"><div><b>{escape(_heading(recording, lead))}</b></div>{details}'
+        f'<div style="{CARD_STYLE}"><div><b>{escape(heading_of(recording, lead))}</b></div>{details}'
         f'<pre style="max-height:22em;overflow-x:auto;overflow-y:auto;margin:6px 0;font-size:90%">{source}</pre></div>'
     )
 
 
-def _heading(recording: Recording, lead: Lead) -> str:
+def heading_of(recording: Recording, lead: Lead) -> str:
+    """Return the line that says which event a lead is."""
     step, event = lead.step, lead.step.event
     time = f", at {duration(event.at)}" if recording.trace.timed else ""
     action = {
@@ -107,7 +108,7 @@ def _heading(recording: Recording, lead: Lead) -> str:
         "start": "starts",
         "restart": "restarts after a crash",
     }[event.kind]
-    return plain(f"{lead.label}. Step {step.number}{time}: {event.node} {action}")
+    return plain(f"{lead.label}. Event {step.number}{time}: {event.node} {action}")
 
 
 def _details(recording: Recording, lead: Lead) -> Iterator[tuple[str, str]]:

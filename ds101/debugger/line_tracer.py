@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, cast
 
 from ds101.model.node import Node
 from ds101.model.student_state import is_own_code
-from ds101.world.effects import OutgoingMessage
+from ds101.world.effects import Logged, OutgoingMessage
 from ds101.world.handler_run import NodeContext
 from ds101.world.step_observer import HandlerCall
 
@@ -53,7 +53,7 @@ class PathTracer:
 
 
 class LineTracer:
-    """A record of one execution of a handler.
+    """A record of one execution of a handler. `on_note` receives each line that the user's code logs.
 
     Attributes:
         lines: The lines that ran, in the order of their first execution.
@@ -62,12 +62,13 @@ class LineTracer:
         has_notes: Whether the user's code called `self.log`, which a lab's harness can do too.
     """
 
-    def __init__(self, call: HandlerCall) -> None:
+    def __init__(self, call: HandlerCall, on_note: Callable[[str], None] = lambda _: None) -> None:
         self.lines: dict[Line, None] = {}
         self.functions: dict[CodeType, None] = {}
         self.sends: list[tuple[str, Line | None]] = []
         self.has_notes = False
         self._call = call
+        self._on_note = on_note
         self._context = cast(NodeContext, call.node._context)
         self._effects_seen = len(self._context.effects)
         self._stack: list[Line] = []  # The current line in each of the user's functions that are running.
@@ -83,12 +84,19 @@ class LineTracer:
         if not is_own_frame(frame):
             if frame.f_code is Node.log.__code__ and frame.f_back is not None and is_own_frame(frame.f_back):
                 self.has_notes = True
+                return self._on_log
             return None
         code = frame.f_code
         self._note_sends()
         self.functions[code] = None
         self._stack.append(Line(code.co_filename, frame.f_lineno))
         return self._on_line
+
+    def _on_log(self, _frame: FrameType, event: str, _argument: Any) -> Any:
+        effects = self._context.effects
+        if event == "return" and effects and isinstance(effects[-1], Logged):
+            self._on_note(effects[-1].text)
+        return self._on_log
 
     def _on_line(self, frame: FrameType, event: str, _argument: Any) -> Any:
         if len(self._context.effects) > self._effects_seen:

@@ -34,7 +34,7 @@ step_observer: ContextVar[StepObserver | None] = ContextVar("step_observer", def
 
 
 @contextmanager
-def observing_steps(observer: StepObserver) -> Iterator[None]:
+def observing_steps(observer: StepObserver | None) -> Iterator[None]:
     """Let `observer` run the handlers of every simulation and replayed schedule that begins inside the block."""
     token = step_observer.set(observer)
     try:

@@ -32,10 +32,11 @@ The reply should have been Ticket(number=2).
 A sandbox that loads a lab also defines its ladders. ladder.py and example.py therefore import the stages and the
 simulation only when a step runs. Otherwise, the sandboxes of a lab without nodes would take twice as long to start.
 
-- ladder.py    `Ladder` and its steps, and running one step
-- example.py   `Example`, with which a step talks to the solution, and the scripted `Peer`
-- stubs.py     letting an example continue past a handler that has not been written yet
-- climb.py     running the ladders of the tasks that a check covers
+- ladder.py      `Ladder` and its steps, and running one step
+- example.py     `Example`, with which a step talks to the solution, and the scripted `Peer`
+- stubs.py       letting an example continue past a handler that has not been written yet
+- climb.py       running the ladders of the tasks that a check covers
+- repetition.py  recording the step that failed
 """
 
 from ds101.labs.ladders.example import Example, Peer, Sent

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ds101.checks.result import CheckResult
+from ds101.labs.ladders.example import Example
 from ds101.labs.ladders.ladder import Ladder
 from ds101.labs.mistakes.diagnosis import Diagnosis
 from ds101.labs.specification import Lab, Parts, Property
@@ -24,12 +25,18 @@ class Climb:
         results: The result of each step. The steps after an infinite loop or a flood have none.
         prerequisite: The climb of an earlier task that this one depends on, if neither is complete.
         exercise: The name of the ungraded exercise that the ladder belongs to, if it does not belong to a task.
+        parts: The solution.
+        lab: The lab that the ladder belongs to.
+        example: The finished run of the first step that does not work.
     """
 
     ladder: Ladder
     results: tuple[CheckResult, ...]
     prerequisite: Climb | None = None
     exercise: str = ""
+    parts: Parts = field(default_factory=dict, compare=False, repr=False)
+    lab: Lab | None = field(default=None, compare=False, repr=False)
+    example: Example | None = field(default=None, compare=False, repr=False)
 
     @property
     def working(self) -> int:
@@ -67,12 +74,16 @@ def climb(lab: Lab, ladder: Ladder, parts: Parts) -> Climb:
     """Run the steps of a ladder. A beginner's mistake that explains the next step's failure becomes its headline."""
     diagnosis = Diagnosis(lab, parts)
     results: list[CheckResult] = []
+    failed: Example | None = None
     with diagnosis.without_waiting(), diagnosis.blocking.counting():
         for step in ladder.steps:
-            results.append(step.run(parts))
-            if results[-1].rule in SLOW_FAILURES:
+            result, example = step.attempt(parts)
+            results.append(result)
+            if failed is None and result.verdict is not Verdict.HOLDS:
+                failed = example
+            if result.rule in SLOW_FAILURES:
                 break
-    outcome = Climb(ladder, tuple(results))
+    outcome = Climb(ladder, tuple(results), parts=parts, lab=lab, example=failed)
     properties = lab.properties_of_task(ladder.part)
     if outcome.is_complete or not properties:
         return outcome
@@ -80,7 +91,7 @@ def climb(lab: Lab, ladder: Ladder, parts: Parts) -> Climb:
     # The diagnosis uses the property only to find the parts that ran.
     diagnosed = diagnosis.applied_to(properties[0], result, runs=1)
     results[outcome.next_index] = replace(diagnosed, steps=result.steps)
-    return Climb(ladder, tuple(results))
+    return replace(outcome, results=tuple(results))
 
 
 def _unfinished_prerequisite(lab: Lab, ladder: Ladder, parts: Parts) -> Climb | None:

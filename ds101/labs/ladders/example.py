@@ -6,8 +6,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
+from ds101.capture import Tail
 from ds101.errors import Crash, Ds101Error, Timeout, Unreachable
-from ds101.labs.ladders.stubs import tolerating_stubs
+from ds101.event import IGNORED
+from ds101.labs.ladders.stubs import MESSAGE_STUB, TIMER_STUB, tolerating_stubs
 from ds101.labs.specification import Parts
 from ds101.model.crashes import crash_of
 from ds101.model.messages import Message, decode_body
@@ -68,14 +70,24 @@ class _Cast:
 class Example:
     """One run of a step. Its simulation starts when the step first needs it, and always has the same seed.
 
+    A step can run several simulations, whose events have the same IDs. If `observed` is given, the debugger therefore
+    sees only the simulation with that number, counted from 1.
+
     Attributes:
         parts: The student's functions and classes, by name.
         lines: What has happened so far, in the words that the student will read.
+        output: What the solution has printed so far.
+        simulations: The number of simulations that have begun.
+        classes: The class of each node in the latest simulation.
     """
 
-    def __init__(self, parts: Parts, nodes: NodesOf | None = None) -> None:
+    def __init__(self, parts: Parts, nodes: NodesOf | None = None, *, observed: int = 0) -> None:
         self.parts = parts
         self.lines: list[str] = []
+        self.output = Tail()
+        self.simulations = 0
+        self.classes: Mapping[str, type[Node]] = {}
+        self._observed = observed
         self._nodes = nodes
         self._world: Simulation | None = None
 
@@ -96,18 +108,23 @@ class Example:
         self.close()
         self._world = None
         self.lines.clear()
+        self.output.take()
         return self._simulate(nodes or self._nodes, seed)
 
     def _simulate(self, nodes: NodesOf | None, seed: int) -> Simulation:
         from ds101.labs.stages.harness_nodes import nodes_for
         from ds101.simulation.simulation import Simulation
+        from ds101.world.step_observer import observing_steps, step_observer
 
         if nodes is None:
             raise ValueError("This ladder has no nodes to simulate. Pass nodes= to Ladder.")
         classes: Any = nodes_for(_Cast(nodes), self.parts)
         tolerant = {cls: tolerating_stubs(cls) for cls in classes.values()}
         named = {name: tolerant[cls] for name, cls in classes.items()}
-        self._world = Simulation(named, seed=seed, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
+        self.classes = classes
+        self.simulations += 1
+        with observing_steps(step_observer.get() if self._observed in (0, self.simulations) else None):
+            self._world = Simulation(named, seed=seed, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
         return self._world
 
     def close(self) -> None:
@@ -116,6 +133,16 @@ class Example:
             self._world.close()
 
     # The outcome
+
+    def printed(self) -> tuple[tuple[str, str], ...]:
+        """Return the output, followed by the lines of `self.log`. Only a recording knows how the two interleave."""
+        from ds101.model.student_state import ownership_of
+
+        authors = {node for node, cls in self.classes.items() if "log" in ownership_of(cls).mentioned}
+        notes = [(event.node, event.detail) for event in self.trace or () if event.kind == "log"]
+        markers = (MESSAGE_STUB, TIMER_STUB, IGNORED)
+        own = [(node, text) for node, text in notes if node in authors and not text.startswith(markers)]
+        return (*self.output.printed, *own)
 
     def note(self, line: str) -> None:
         """Add a line that says what happens, such as "The next Request is lost."."""

@@ -38,22 +38,26 @@ class Step:
 
     def run(self, parts: Parts) -> CheckResult:
         """Play the example. A failure has its lines as `steps`, and a result that is to do names the stub."""
+        return self.attempt(parts)[0]
+
+    def attempt(self, parts: Parts, *, observed: int = 0) -> tuple[CheckResult, Example]:
+        """Do the same as `run`, and return the finished example too. `observed` is passed to it."""
         # The package's docstring explains the late imports.
         from ds101.labs.any_design import accepting_any_design
         from ds101.labs.stages.discard_output import discard_output
 
-        example = Example(_GivenParts(parts), self.nodes)
+        example = Example(_GivenParts(parts), self.nodes, observed=observed)
         try:
-            with discard_output(), accepting_any_design(), handler_timeout(STUCK_AFTER):
+            with discard_output() as example.output, accepting_any_design(), handler_timeout(STUCK_AFTER):
                 self.play(example)
         except Exception as error:  # The ladder is not graded, so not even a bug in a step may end the check.
             trace = example.trace
             if stub := stub_reached(trace or ()):
-                return _unwritten(stub, example, error)
-            return replace(_result_of(error), steps=tuple(example.lines), trace=trace)
+                return _unwritten(stub, example, error), example
+            return replace(_result_of(error), steps=tuple(example.lines), trace=trace), example
         finally:
             example.close()
-        return holds()
+        return holds(), example
 
 
 @dataclass(frozen=True)

@@ -67,7 +67,9 @@ class Diagnosis:
         if cause := self._blocking_cause(result, runs) or next(causes, None):
             # An inconclusive result has no rule, and its report shows the statement of the property instead.
             rule = NO_SLIPS if result.verdict is Verdict.BROKEN else None
-            explained = replace(result, headline=cause.text(), brief=True, rule=rule, to_do=False)
+            explained = replace(
+                result, headline=cause.text(), brief=True, rule=rule, to_do=False, location=cause.location
+            )
             undiagnosed = _with_warning(result, cause) if cause.symptom in UNCERTAIN else None
             return replace(explained, hint="", steps=(), draw=None, note="", undiagnosed=undiagnosed)
         warning = next((finding for finding in findings if finding.symptom not in SILENT), None)

@@ -1,0 +1,226 @@
+"""The picture, the code, the state and the output of one failing run."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import groupby
+
+from ds101.checks.result import CheckResult
+from ds101.debugger import Debugger, Lead, Recording, Step
+from ds101.debugger.lead_report import heading_of
+from ds101.debugger.line_tracer import Line
+from ds101.draw.sketch import sketch
+from ds101.event import base_name
+from ds101.labs.ladders.climb import Climb
+from ds101.labs.ladders.repetition import record_next_step
+from ds101.labs.reports.card.excerpts import (
+    MAX_LINES,
+    definitions,
+    function_at,
+    listing,
+    names_in,
+    text_at,
+    window,
+    with_others,
+)
+from ds101.labs.reports.card.focus import Focus, faulty_line, focus_of_leads, focus_of_step
+from ds101.labs.reports.card.model import Evidence, Excerpt
+from ds101.labs.specification import Parts
+from ds101.model.source_location import cell_of
+from ds101.text import plain, truncate
+from ds101.trace import Trace
+
+YOUR_CODE, LEAD = "Your code", "A place to look"
+MAX_PRINTED = 40  # lines
+MAX_VALUE = 2_000  # In characters. The debugger has the rest.
+MAX_PLAIN_LINES = 24  # Without a recording, no line can be singled out, and no state takes up room.
+ORIGIN_LINES = 6
+SHORT_EXCHANGE = 10  # lines
+MAX_SIMILAR = 6  # The number of consecutive lines that may differ only in their numbers.
+WAITING = re.compile(r"The nodes run for |.*\b(rounds|periods) pass\b")
+
+
+def step_evidence(climb: Climb) -> Evidence:
+    """Repeat a climb's next step, and return what its card shows. The solution must still be loaded."""
+    result = climb.results[climb.next_index]
+    try:
+        evidence = _of_step(climb, result)
+    except Exception as error:  # A solution can have any design, and only an explanation depends on this.
+        evidence = _after_error(result, error)
+    return replace(evidence, run=shortened(result.steps) or evidence.run)
+
+
+def graded_evidence(result: CheckResult, debugger: Debugger | None, parts: Parts | None = None) -> Evidence:
+    """Return what the card of a graded failure shows. This runs none of the student's code.
+
+    Args:
+        result: The failure.
+        debugger: The debugger for its run, if it has been investigated.
+        parts: The parts that the property needs, ending with the one whose task it belongs to.
+    """
+    try:
+        if debugger is None or not debugger.recording.steps:
+            return replace(_unrecorded(result, parts or {}), debugger=debugger)
+        focus = focus_of_leads(debugger, result)
+        others = [lead for lead in debugger.leads if focus is None or lead.step is not focus.step]
+        headings = tuple(heading_of(debugger.recording, lead) for lead in others)
+        return replace(_recorded(result, debugger, focus, parts or {}), other_leads=headings)
+    except Exception as error:  # The verdict must stand.
+        return _after_error(result, error)
+
+
+def shortened(exchange: Sequence[str]) -> tuple[str, ...]:
+    """Shorten the waiting and the long series of a long exchange. Every other request and every fault stays."""
+    if len(exchange) <= SHORT_EXCHANGE:
+        return tuple(exchange)
+    lines: list[str] = []
+    last_wait = max((index for index, line in enumerate(exchange) if WAITING.match(line)), default=0)
+    for index, line in enumerate(exchange):
+        if lines and index < last_wait and WAITING.match(line):
+            lines[-1] = f"{lines[-1].removesuffix(' (Time passes.)')} (Time passes.)"
+        else:
+            lines.append(line)
+    kept: list[str] = []
+    for _, group in groupby(lines, lambda line: re.sub(r"\b\d+", "", line)):
+        series = list(group)
+        kept += (
+            series
+            if len(series) <= MAX_SIMILAR
+            else [*series[:2], f"… ({len(series) - 4} similar lines)", *series[-2:]]
+        )
+    return tuple(kept)
+
+
+def _after_error(result: CheckResult, error: Exception) -> Evidence:
+    note = f"Your code is not shown, because the analysis of this run failed with {type(error).__name__}."
+    return _with_output(Evidence(run=tuple(result.steps), note=note), result.printed)
+
+
+def _of_step(climb: Climb, result: CheckResult) -> Evidence:
+    # The task's own part comes last.
+    parts = dict(sorted(climb.parts.items(), key=lambda item: item[0] == climb.ladder.part))
+    printed = climb.example.printed() if climb.example else None
+    result = replace(result, printed=(printed or None) if result.to_do else printed)
+    if result.trace is None or result.to_do:
+        return _unrecorded(result, parts)
+    recording, note = record_next_step(climb)
+    if not recording.steps:
+        evidence = _unrecorded(replace(result, trace=recording.trace), parts)
+        return replace(evidence, note=note, debugger=Debugger(recording, headline=result.headline))
+    focus = focus_of_step(recording, result, climb.ladder.steps[climb.next_index].description)
+    places = (focus, *focus.origins) if focus else ()
+    reasons = {place.step.number: (place.step, place.reason or "The card shows this event.") for place in places}
+    leads = [Lead(label, *reason) for label, reason in zip("ABC", reasons.values(), strict=False)]
+    return _recorded(result, Debugger(recording, leads, headline=result.headline), focus, parts)
+
+
+def _unrecorded(result: CheckResult, parts: Parts) -> Evidence:
+    evidence = replace(_pictured(result, result.trace, None), code=_static_code(result, parts))
+    return _with_output(evidence, result.printed)
+
+
+def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, parts: Parts) -> Evidence:
+    recording = debugger.recording
+    printed = [(step.event.node, line) for step in recording.steps for line in step.output.splitlines()]
+    evidence = _with_output(replace(_pictured(result, recording.trace, focus), debugger=debugger), printed)
+    if focus is None or faulty_line(result) not in (None, focus.line):
+        return replace(evidence, code=_static_code(result, parts))
+    places, step = (*focus.origins, focus), focus.step
+    lines = _lines_of(focus)
+    ran = {line for place in places for line in place.step.lines}
+    code = Excerpt(
+        YOUR_CODE if focus.is_certain else LEAD,
+        cell_of(lines[0].file),
+        tuple(listing(lines, [place.line for place in places], ran)),
+        _event_of(step),
+        " ".join(place.reason for place in places if place.reason),
+    )
+    state = _state(recording, focus, names_in([focus.line, *lines, *step.lines]))
+    return replace(
+        evidence,
+        code=code if text_at(focus.line) else None,
+        state_caption=f"of {step.event.node} at that event (before → after)",
+        state=tuple((plain(name), plain(value)) for name, value in state),
+    )
+
+
+def _pictured(result: CheckResult, trace: Trace | None, focus: Focus | None) -> Evidence:
+    if trace is not None:
+        event, wrong = (focus.step.event.id, focus.wrong) if focus else ("", "")
+        if drawn := sketch(trace.whole, focus=event, wrong=wrong, evidence=result.evidence, headline=result.headline):
+            return Evidence(drawn.text, drawn.svg)
+    picture = result.picture
+    return Evidence((*result.steps, *picture.text), picture.svg) if picture else Evidence(tuple(result.steps))
+
+
+def _with_output(evidence: Evidence, printed: Sequence[tuple[str, str]] | None) -> Evidence:
+    if printed is None:
+        return evidence
+    shown = tuple((node, plain(line)) for node, line in printed[-MAX_PRINTED:])
+    return replace(evidence, printed=shown, unprinted=len(printed) - len(shown))
+
+
+def _lines_of(focus: Focus) -> list[Line]:
+    """Choose the lines around the marked ones, and fill any room with the other functions that ran."""
+    places = (*focus.origins, focus)
+    size = (MAX_LINES, ORIGIN_LINES, ORIGIN_LINES - 2)[len(focus.origins)]
+    lines = [line for place in places for line in window(place.line, size)]
+    for place in places:
+        ran = place.step.lines
+        position = ran.index(place.line) if place.line in ran else 0
+        lines = with_others(lines, [*reversed(ran[:position]), *ran[position:]])
+    files = list(dict.fromkeys(line.file for line in lines))
+    return sorted(set(lines), key=lambda line: (files.index(line.file), line.number))
+
+
+def _event_of(step: Step) -> str:
+    event = step.event
+    actions = {
+        "deliver": f"received `{event.type}` from {base_name(event.src)}",
+        "fire": f"handled the timer `{event.type}`",
+    }
+    return f"{event.node} {actions.get(event.kind, f'{event.kind}ed')}"
+
+
+def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Yield the message or timer, and the attributes and storage that the code uses or changes."""
+    step = focus.step
+    if step.event.body and step.trigger:
+        yield "timer" if step.event.kind == "fire" else "message", truncate(step.trigger, MAX_VALUE)
+    values: dict[str, list[str | None]] = {}
+    for earlier in recording.steps:
+        if earlier.event.node == step.event.node and earlier.number <= step.number:
+            changes = {**earlier.attributes, **{f"storage[{key!r}]": each for key, each in earlier.storage.items()}}
+            values |= {name: [old, new] if earlier is step else [new] for name, (old, new) in changes.items()}
+    has_restarted = any(place.step.event.kind == "restart" for place in (focus, *focus.origins))
+    stored = [name for name in values if name.startswith("storage[")]
+    uses_storage = "storage" in names or has_restarted
+    for name in dict.fromkeys((*names, *step.attributes, *(stored if uses_storage else ()))):
+        if any(values.get(name, ())):
+            yield name, " → ".join(truncate(value or "(not set)", MAX_VALUE) for value in values[name])
+    if uses_storage and not stored:
+        yield "storage", "{}"
+
+
+def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
+    """Show the line of an error, the stub to write, or else the function that the run called last."""
+    functions = definitions(parts)
+    lines: list[Line] = []
+    marked: list[Line] = []
+    if result.to_do:
+        names = [name for name in re.findall(r"\w+(?:\.\w+)*", result.headline) if name in functions]
+        lines = function_at(functions[names[0]], with_docstring=True) if names else []
+        marked = [line for line in lines if text_at(line).lstrip().startswith("raise NotYet")]
+    elif line := faulty_line(result):
+        lines, marked = window(line), [line]
+    elif parts and result.trace is None:
+        calls = re.findall(r"(\w+)\(", " ".join((*result.steps, result.headline)))
+        own = definitions(dict([list(parts.items())[-1]]))
+        known = [*own.items(), *functions.items()]
+        called = [line for call in reversed(calls) for name, line in known if name.rpartition(".")[2] == call]
+        lines = with_others([], [*called[:1], *own.values()], MAX_PLAIN_LINES)
+    if not any(map(text_at, lines)):
+        return None
+    return Excerpt(YOUR_CODE, cell_of(lines[0].file), tuple(listing(lines, marked)))
