@@ -22,6 +22,14 @@ The stages that produce a space-time diagram:
 - label_placement.py, label_candidates.py, collision.py   place labels so that they do not overlap
 - paint_lanes.py, paint_steps.py, svg.py, style.py   write the SVG
 - text_format.py, alt_text.py         fit labels into their space, and write the alternative text
+
+The compact picture on a check's card:
+
+- sketch.py      `sketch`, which draws only the part of a run that a failure is about
+- sketch_moments.py, sketch_selection.py   list what happened, and choose what to show
+- sketch_mentions.py                       find what the headline of the failure refers to
+- sketch_exchange.py, sketch_bars.py       draw an exchange of messages, or the clients' operations
+- sketch_canvas.py                         the shapes and labels of both
 """
 
 from typing import TYPE_CHECKING

@@ -9,6 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ds101.draw import as_html, as_text, spacetime
+from ds101.draw.sketch import sketch
 from ds101.draw.spacetime import arrange
 from ds101.trace import KINDS, Event, Trace
 
@@ -50,6 +51,8 @@ def test_any_trace_can_be_rendered_as_svg_text_and_html(
         assert float(picture.get("height")) > 0
         assert as_text(variant, fold=fold, at_most=at_most)
         assert as_html(variant, fold=fold, at_most=at_most)
+        if compact := sketch(variant, focus=str(cut), wrong=str(at_most), headline="n1 sent Ping at 0.000 s."):
+            assert float(ET.fromstring(compact.svg).get("height")) > 0
 
 
 @settings(max_examples=15, deadline=None)

@@ -1,0 +1,243 @@
+"""The sketch of an exchange of messages. Each label has a row to itself, so labels are wide and cannot overlap."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
+
+from ds101.draw import svg
+from ds101.draw.picture import Picture
+from ds101.draw.sketch_canvas import (
+    AMBER,
+    BLUE,
+    FONT,
+    GRAY,
+    HEIGHT,
+    LINE_HEIGHT,
+    RED,
+    WIDTH,
+    SketchCanvas,
+    call_lines,
+    label_width,
+    message_lines,
+    without_names,
+)
+from ds101.draw.sketch_moments import FAULTS, Moment
+from ds101.draw.sketch_selection import Row, Selection, is_rejection, lanes_of
+from ds101.draw.text_format import fit, wrap
+from ds101.event import Event, by_number
+from ds101.event_pairs import fault_intervals
+from ds101.text import counted, join_names, truncate
+
+TOP = 18  # The height of the lanes' names.
+NOTE_HEIGHT = 20
+MAX_MESSAGE_LENGTH = 140  # characters
+FEW_LANES = 3  # A cluster of this size is drawn with its idle nodes.
+
+
+class ExchangeSketch:
+    """A painter that draws the rows of a selection from top to bottom."""
+
+    def __init__(self, selection: Selection, nodes: Sequence[str], *, shows_time: bool) -> None:
+        self.selection = selection
+        self.canvas = SketchCanvas()
+        self.shown = [moment for row in selection.rows for moment in row]
+        self.times = [f"{row[0].event.at:.3f} s" if shows_time else "" for row in selection.rows]
+        self.left = 2 + max(map(label_width, self.times))
+        lanes = self._ordered(lanes_of(selection.rows).union(nodes if len(nodes) <= FEW_LANES else ()))
+        # The outer lanes are close to the edges, so that most labels fit between two lanes.
+        width = WIDTH - self.left
+        margin = min(max([FONT, *map(label_width, lanes)]) / 2 + 8, width / max(2 * len(lanes), 1))
+        self.spacing = (width - 2 * margin) / max(len(lanes) - 1, 1)
+        self.name_width = 2 * margin - 4
+        self.x = {lane: self.left + margin + index * self.spacing for index, lane in enumerate(lanes)}
+        self.y: dict[str, float] = {}  # By the ID of each event that has been drawn.
+        self.bottom: float = TOP
+        self.slant = max(6, min(22, HEIGHT / len(selection.rows) - 32))
+
+    def _ordered(self, lanes: Iterable[str]) -> list[str]:
+        """Put the clients first, and keep each side of the last partition together."""
+        clients = {each.root.event.node for each in self.shown if each.root.kind == "invoke"}
+        sides = {lane: side for each in self.shown for lane, side in _sides(each.event).items()}
+        return sorted(lanes, key=lambda lane: (lane not in clients, sides.get(lane, -1), by_number(lane)))
+
+    def picture(self) -> Picture:
+        """Draw the sketch."""
+        words = []
+        for row, (previous, time) in zip(self.selection.rows, pairwise(["", *self.times]), strict=True):
+            first = row[0]
+            if first.is_message:
+                line = self._messages(row)
+            elif first.kind == "invoke" or not first.lanes:
+                line = self._band(row)
+            else:
+                line = self._note(row)
+            words.append(f"{time}  {line}".strip())
+            if time != previous:
+                self.canvas.label(complex(0, self.y[first.event.id] + 2), time, GRAY)
+        if self.selection.remark and self.selection.remark[0] in self.x:
+            lane, remark = self.selection.remark
+            words.append(f"{lane} {remark}")
+            self._write(self.x[lane], words[-1:], AMBER, "", 0.5)
+        self.bottom += 6
+        self._lanes()
+        omitted = Counter(
+            "message" if each.is_message else "timer" if each.kind == "fire" else "fault"
+            for each in self.selection.omitted
+            if each.kind not in ("heal", "restart", "resume")
+        )
+        omission = ", ".join(counted(count, noun) for noun, count in omitted.most_common())
+        return self.canvas.picture(self.bottom, words, omission)
+
+    def _color(self, row: Row) -> str:
+        if self.selection.wrong in row or row[0].kind in ("error", "info", "fail"):
+            return RED
+        if row[0].kind in (*FAULTS, "drop") or is_rejection(row[0]):
+            return AMBER
+        return BLUE if any(map(self._is_bold, row)) else GRAY
+
+    def _is_bold(self, moment: Moment) -> bool:
+        return moment in self.selection.essential or moment in self.selection.chain
+
+    def _write(self, x: float, lines: Sequence[str], color: str, full: str, align: float) -> None:
+        for index, line in enumerate(lines):
+            self.bottom += LINE_HEIGHT
+            bold = color != GRAY and (index == 0 or "(" not in lines[0])
+            self.canvas.label(complex(x, self.bottom), line, color, full=full, align=align, bold=bold, left=self.left)
+
+    def _messages(self, row: Row) -> str:
+        first = row[0]
+        suffix = {"drop": " lost", "send": " in flight"}.get(first.kind, "")
+        if first.kind == "drop" and len(row) > 1:
+            suffix += f" ({len(row)})"
+        if any(
+            each.departure == first.departure and each.kind == first.kind and each.event.id in self.y
+            for each in self.shown
+        ):
+            suffix += " again"
+        if self.selection.wrong in row:
+            suffix += " ✗"
+        room = WIDTH - self.left - label_width(suffix) - 4
+        lines = message_lines(first, room, self.selection.lines_for(row), self.selection.terms)
+        lines[-1] += suffix
+        ends = [self.x[lane] for moment in row for lane in moment.lanes]
+        self._write((min(ends) + max(ends)) / 2, lines, self._color(row), first.tooltip + suffix, 0.5)
+        for moment in sorted(row, key=self._is_bold):
+            self._arrow(moment, row)
+        self.bottom += self.slant + (11 if self.selection.focus in row else 8)
+        senders, receivers = (", ".join(dict.fromkeys(each.lanes[end] for each in row)) for end in (0, 1))
+        return f"{senders} → {receivers}: {truncate(first.text, MAX_MESSAGE_LENGTH)}{suffix}"
+
+    def _arrow(self, moment: Moment, row: Row) -> None:
+        sender, receiver = moment.lanes
+        tail = complex(self.x[sender], self.bottom + 6)
+        tip = complex(self.x[receiver], tail.imag + self.slant)
+        color = self._color([moment])
+        width = 2 if self._is_bold(moment) else 1
+        # A message that left before its sender's later events runs alongside the lane from that point.
+        later = [
+            self.y[each.event.id]
+            for each in self.shown
+            if each.event.id in self.y
+            and each not in row
+            and moment.departure < each.position
+            and (each.lanes[-1:] == (sender,) or (each.lanes == moment.lanes and each.departure > moment.departure))
+        ]
+        if later or sender == receiver:
+            start = complex(tail.real, min(later) - 11) if later else tail
+            tail += 20 if sender == receiver else 7 if tip.real > tail.real else -7
+            self.canvas.stroke(
+                [start, complex(tail.real, start.imag + 2), tail], color, 1, layer="lanes" if later else "arrows"
+            )
+        self.canvas.stroke([tail - 2j, tail + 2j], color, 3)
+        partitions = [each.event for each in self.shown if each.kind == "partition" and each.event.id in self.y]
+        walls = self._walls(partitions[-1]) if partitions and moment.event.is_partition_drop else []
+        if crossed := [x for x in walls if (x < tail.real) != (x < tip.real)]:
+            tip = complex(min(crossed, key=lambda x: abs(x - tail.real)), tip.imag)
+        elif moment.kind != "deliver":
+            tip -= (tip - tail) * min(0.5, self.spacing / 2 / abs(tip - tail))
+        if moment.kind == "drop":
+            self.canvas.stroke([tail, tip], color, width)
+            self.canvas.cross(tip, color)
+        else:
+            self.canvas.arrow(tail, tip, color, width, "4 3" if moment.kind == "send" else "")
+        self._place(moment, tip)
+
+    def _place(self, moment: Moment, point: complex) -> None:
+        self.y[moment.event.id] = point.imag
+        if moment is self.selection.focus:
+            self.canvas.ring(point)
+
+    def _band(self, row: Row) -> str:
+        """Draw another call, or a fault of the network, as a line across the lanes."""
+        moment = row[0]
+        top = self.bottom + 2
+        is_call = moment.kind == "invoke"
+        text = (
+            f"{moment.callee or moment.event.node}: {moment.text}"
+            if is_call
+            else moment.text + ", then healed" * (len(row) > 1)
+        )
+        lines = (
+            call_lines(text, WIDTH - self.left - 8) if is_call else wrap(text, WIDTH - self.left - 8, FONT, 2, "bold")
+        )
+        self.bottom += 1
+        self._write(self.left + 6, lines, self._color(row), text, 0)
+        self.bottom += NOTE_HEIGHT - LINE_HEIGHT - 1
+        self.canvas.add("marks", svg.rectangle(self.left, top, WIDTH - self.left, self.bottom - top, "d-band", 6))
+        self.y |= {each.event.id: top + 10 for each in row}
+        self.bottom += 1
+        return text
+
+    def _note(self, row: Row) -> str:
+        """Draw a symbol on each lane, and describe it on the side that has more room."""
+        text = " and ".join(dict.fromkeys(moment.text for moment in row))
+        if row[0].kind == "fire":
+            text = f"{text.removesuffix('()')} fires"
+        color = self._color(row)
+        points = [complex(self.x[moment.event.node], self.bottom + 11) for moment in row]
+        for moment, point in zip(row, points, strict=True):
+            self._place(moment, point)
+            if row[0].kind in ("crash", "error", "info", "fail"):
+                self.canvas.cross(point, color)
+                continue
+            self.canvas.add("marks", svg.circle(point.real, point.imag, 5, "d-ring"))
+            if moment.kind == "fire":
+                self.canvas.stroke([point - 3j, point, point + 3], "ink", 1, layer="marks")
+        before = min(point.real for point in points) - 12
+        after = max(point.real for point in points) + 12
+        room, x, align = max((WIDTH - 2 - after, after, 0), (before - self.left, before, 1))
+        if room < min(label_width(text), WIDTH / 3):  # The symbols fill the row, so the label goes below them.
+            room, x, align = WIDTH - self.left, before, 0
+            self.bottom += LINE_HEIGHT
+        self.bottom += 1
+        short = text if label_width(text) <= room or color == RED else without_names(text)
+        self._write(x, wrap(short, room, FONT, 2, "bold"), color, text, align)
+        self.bottom += NOTE_HEIGHT - LINE_HEIGHT - 1
+        return f"{join_names(dict.fromkeys(moment.event.node for moment in row))}: {text}"
+
+    def _lanes(self) -> None:
+        """Draw the lanes, with a wall during a partition, and dots while a node is not running."""
+        for lane, x in self.x.items():
+            name = fit(lane, self.name_width, FONT, "bold")
+            self.canvas.label(complex(x, FONT), name, GRAY, full=lane, align=0.5, bold=True)
+            self.canvas.stroke([complex(x, TOP), complex(x, self.bottom)], "bar", 1.5, layer="lanes")
+        for fault in fault_intervals(moment.event for moment in self.shown):
+            top = self.y[fault.begin.id]
+            bottom = self.y[fault.end.id] if fault.end else self.bottom
+            for x in self._walls(fault.begin):
+                self.canvas.stroke([complex(x, top), complex(x, bottom)], AMBER, 1.5, "5 4", "lanes")
+            if fault.begin.node in self.x:
+                x = self.x[fault.begin.node]
+                self.canvas.stroke([complex(x, top), complex(x, bottom)], "card", 3, "4 2", "lanes")
+
+    def _walls(self, fault: Event) -> list[float]:
+        sides = _sides(fault)
+        neighbors = pairwise(lane for lane in self.x if lane in sides)
+        return [self.x[right] - self.spacing / 2 for left, right in neighbors if sides[left] != sides[right]]
+
+
+def _sides(event: Event) -> dict[str, int]:
+    sides = event.body.get("sides", ()) if event.kind == "partition" else ()
+    return {lane: index for index, side in enumerate(sides) for lane in side}

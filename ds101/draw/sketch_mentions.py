@@ -1,0 +1,60 @@
+"""The search for the moments that a failure's headline mentions, by their nodes, types, values and times."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+
+from ds101.draw.sketch_moments import Moment
+
+MAX_CLAUSES = 4
+MIN_SCORE = 4  # The name of a node is not enough, but a type or a time is.
+CLAUSE_END = re.compile(r"\. |\n|,? (?:but|although|before|after|while|which|so) ")
+EXPECTATION = re.compile(r"(should|must|had to) .*|\([A-Z_]+ = .*")  # These describe nothing that happened.
+VALUE = re.compile(r"\b\w+=[\w.-]+|(?<!\w)'[^']*'")
+TIME = re.compile(r"\b(?:[Aa]t|since|from) (\d+\.(\d+)) s\b")
+
+
+def values_of(text: str) -> set[str]:
+    """Return the strings and fields in a text. A phrase such as "term 3" counts as the field `term=3`."""
+    return {*VALUE.findall(text), *map("=".join, re.findall(r"\b(\w+) (\d+)\b", text))}
+
+
+def words_of(text: str) -> set[str]:
+    """Return the words and numbers in a text."""
+    return set(re.findall(r"\d+\.\d+|\w+", text))
+
+
+class Phrase:
+    """A text that may describe a moment."""
+
+    def __init__(self, text: str) -> None:
+        self.words = words_of(text)
+        self.values = values_of(text)
+        self._stems = {word[:4].lower() for word in self.words}  # With these, "voted" finds a `Vote`.
+        self._details = {word for word in self.words if word[-1].isdigit()}
+        self._times = TIME.findall(text)
+
+    def score(self, moment: Moment) -> int:
+        """Return how well the text describes a moment."""
+        event = moment.event
+        sent_at = moment.cause.event.at if moment.cause and moment.is_message else event.at
+        is_on_time = any(f"{at:.{len(digits)}f}" == time for time, digits in self._times for at in (sent_at, event.at))
+        score = len(self.words.intersection([*moment.lanes, moment.callee])) + 4 * is_on_time
+        score += 2 * (event.type in self.words) + 2 * ((event.type or moment.note)[:4].lower() in self._stems)
+        if self.values:
+            score += 3 * len(self.values & values_of(moment.text))
+        if score and self._details:
+            score += min(2, len(self._details & words_of(moment.text)))
+        return score
+
+
+def mentioned(headline: str, latest: Sequence[Moment], preferred: Collection[Moment]) -> Iterator[Moment]:
+    """Yield the best match for each clause that has one. A tie goes to a preferred moment, and then to a late one."""
+    for clause in CLAUSE_END.split(headline)[:MAX_CLAUSES]:
+        phrase = Phrase(EXPECTATION.sub("", clause))
+        best = max(
+            latest, key=lambda each: phrase.score(each) + (each in preferred) * 1.5 + (each.kind == "invoke") / 2
+        )
+        if phrase.score(best) >= MIN_SCORE:
+            yield best

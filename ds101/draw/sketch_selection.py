@@ -1,0 +1,221 @@
+"""The choice of the few moments that explain a failure, and their grouping into the rows of a sketch."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import islice
+
+from ds101.draw.sketch_mentions import Phrase, mentioned, values_of, words_of
+from ds101.draw.sketch_moments import FAULTS, Moment
+from ds101.event_pairs import fault_intervals
+
+ROOM = 7.0  # The height of a sketch, in arrows. The moments that the headline is about may exceed it.
+NOTE_SIZE = 0.65  # The height of a row without an arrow.
+FEW_ROWS = 5
+MAX_LANES = 6
+MAX_CANDIDATES = 80
+MAX_FAULTS = 3
+ABOUT_SILENCE = re.compile(r"(?i)\b(no|not|never|should)\b.*\b(repl|answer|sen[dt]|ask|vote)|\b(reply should|sent no)")
+
+Row = list[Moment]
+
+
+def _distinct(moments: Iterable[Moment], at_most: int) -> list[Moment]:
+    """Return the first moments that do not repeat each other, as heartbeats and polls do."""
+    first: dict[object, Moment] = {}
+    for moment in moments:
+        if len(first) == at_most:
+            break
+        key = (moment.kind, moment.lanes, moment.text)
+        if first.setdefault(key, moment) is not moment and first[key].departure == moment.departure:
+            first[moment] = moment  # The network duplicated the message, which is worth seeing.
+    return list(first.values())
+
+
+class Selection:
+    """The rows of a sketch.
+
+    Attributes:
+        focus: The moment whose handler the reader is looking at.
+        wrong: The message that a check rejected.
+        terms: The words of the headline.
+        chain: The moments that led to the failure, latest first.
+        essential: The moments that are shown even if the sketch has to grow.
+        rows: The chosen moments, in order.
+        omitted: The messages, timers and faults that are not shown.
+        remark: What failed to happen, with the lane to show it on.
+    """
+
+    def __init__(self, moments: Sequence[Moment], focus: Moment | None, wrong: Moment | None, headline: str) -> None:
+        self.focus = focus
+        self.wrong = wrong
+        self.terms = words_of(headline)
+        self._latest = moments[::-1]
+        errors = [each for each in moments if each.kind == "error"][:1]
+        known = [each for each in (*errors, wrong, focus) if each]
+        inputs = [each for each in self._latest if each.kind == "invoke" or (each.is_message and not each.cause)]
+        preferred = {cause for each in known for cause in _causes(each)}
+        preferred |= {each for each in moments if focus and each.cause is focus}
+        subjects = [] if errors else list(mentioned(headline, self._latest, preferred))
+        if not (errors or wrong or subjects):
+            subjects = inputs[:1]  # A headline that names nothing is about the last request.
+        anchor = known[0] if known else max(subjects or moments, key=lambda each: each.position)
+        self._anchor = anchor.outcome or anchor
+        self.chain = list(_causes(self._anchor))
+        self._request = next((each for each in self.chain if each.kind == "invoke"), self._anchor.root)
+        self._topic = Phrase(f"{headline} {self._request.text}")
+        sent = [each for each in moments if each.cause is self._request and each.is_message]
+        ends = [self._request, *sent[:1], self._request.outcome, self._anchor.root]
+        self.essential = {each for each in (*known, *subjects, *ends, *self.chain[:2]) if each}
+        requests = self._other_requests(inputs)
+        updates = [each for each in requests[:2] if values_of(headline) & values_of(each.text)]
+        chosen = {*self.essential, *self._faults(), *updates}
+        self.remark = None if errors or wrong else self._silence(headline)
+        self.rows = self._rows(chosen)
+        for moment in islice(self._context(requests), MAX_CANDIDATES):
+            rows = self._rows(chosen | {moment})
+            has_lanes = len(lanes_of(rows)) <= max(MAX_LANES, len(lanes_of(self.rows)))
+            if has_lanes and _size(rows) <= max(ROOM, _size(self.rows)):
+                chosen.add(moment)
+                self.rows = rows
+        self.omitted = [
+            each
+            for each in self._latest
+            if each not in chosen
+            and (each.is_message or each.kind in (*FAULTS, "fire"))
+            and not (_is_with_client(each) and [each.root] in self.rows)
+        ]
+
+    def lines_for(self, row: Row) -> int:
+        """Return the number of lines that a row's label may take."""
+        return 2 if {self.focus, self.wrong, self._anchor}.intersection(row) or len(self.rows) <= FEW_ROWS else 1
+
+    def _silence(self, headline: str) -> tuple[str, str] | None:
+        if self._request.kind == "invoke" and not self._request.outcome:
+            return self._request.event.node, "has no reply yet"
+        node = self._anchor.event.node
+        if self._request.kind == "invoke" or self._anchor is not self.focus or not ABOUT_SILENCE.search(headline):
+            return None
+        later = (each for each in self._latest if each.is_message and each.departure > self._anchor.position)
+        return None if any(each.lanes[0] == node for each in later) else (node, "sends nothing")
+
+    def _other_requests(self, inputs: Sequence[Moment]) -> list[Moment]:
+        """Rank the other requests. One of each type comes first, so that polling cannot hide an update."""
+        end = max(each.position for each in self.essential)
+        ranked = sorted(
+            (each for each in inputs if each.position < end and each not in self.essential),
+            key=self._topic.score,
+            reverse=True,
+        )
+        by_type = {self._request.event.type: self._request}
+        for request in ranked:
+            by_type.setdefault(request.event.type, request)
+        return list(dict.fromkeys([*list(by_type.values())[1:3], *_distinct(ranked, 4)]))
+
+    def _faults(self) -> Iterator[Moment]:
+        """Yield the faults that are closest to the failure, each with its end."""
+        faults = {each.event.id: each for each in self._latest[::-1] if each.kind in FAULTS}
+        is_about_partition = any(word.startswith(("partition", "reach")) for word in self.terms)
+        intervals = fault_intervals(each.event for each in faults.values())
+        end = max(each.position for each in self.essential)
+        intervals = [each for each in intervals if not self.wrong or faults[each.begin.id].position <= end]
+        intervals.sort(
+            key=lambda fault: (
+                faults[fault.begin.id] in self.essential
+                or fault.begin.node in self.terms
+                or (fault.begin.kind == "partition" and is_about_partition),
+                fault.begin.kind != "link",
+                fault.begin.at <= self._anchor.event.at <= fault.ended_at or fault.begin.node in self._anchor.lanes,
+                fault.begin.at <= self._anchor.event.at,
+            )
+        )
+        chosen: list[Moment] = []
+        for fault in intervals[::-1][:MAX_CANDIDATES]:
+            ends = [faults[event.id] for event in (fault.begin, fault.end) if event]
+            if len(self._rows([*chosen, *ends])) <= MAX_FAULTS:
+                chosen += ends
+        yield from chosen
+
+    def _context(self, requests: Sequence[Moment]) -> Iterator[Moment]:
+        """Yield the moments that are worth showing if there is room, best first."""
+        handler = self.focus or next((each for each in self.chain if "." not in each.event.dst), self._anchor)
+        messages = [each for each in self._latest if each.is_message and each.lanes[0] != each.lanes[1]]
+        exchange = [each for each in messages[::-1] if each.root in (self._request, self._anchor.root)]
+        internal = [each for each in messages if each.position < handler.position and not _is_with_client(each)]
+        received = [each for each in internal if each.lanes[1] == handler.event.node][:MAX_CANDIDATES]
+        yield from _distinct((each for each in messages if each.cause is handler), 4)
+        yield from (each for each in self.chain[:4] if each.lanes[:1] != each.lanes[1:])
+        yield from _distinct((each for each in exchange if each.kind == "drop" or is_rejection(each)), 4)
+        yield from requests[:2]
+        yield from (each for each in self.chain[4:8] if each.lanes[:1] != each.lanes[1:])
+        for request in requests:
+            if request.is_message:
+                yield request
+                yield from _distinct((each for each in messages if each.cause is request), 1)
+        yield from _distinct((each for each in self._latest if each.kind == "skew"), 1)
+        yield from requests[2:3]
+        # A node that answers from its own state learned that state from earlier messages.
+        if all(map(_is_with_client, exchange)) or self._request.kind != "invoke":
+            yield from _distinct(sorted(received, key=self._topic.score, reverse=True), 2)
+        yield from _distinct(exchange, 16)
+
+    def _rows(self, chosen: Collection[Moment]) -> list[Row]:
+        """Put moments in order. A call takes one line, unless its request is drawn."""
+        drawn = {each.cause for each in chosen if each.is_message}
+        rows: list[Row] = []
+        for moment in sorted(set(chosen), key=lambda each: each.position):
+            if moment.kind == "invoke" and moment in drawn:
+                continue
+            if row := _row_for(moment, rows):
+                row.append(moment)
+            else:
+                rows.append([moment])
+        return rows
+
+
+def _row_for(moment: Moment, rows: Sequence[Row]) -> Row | None:
+    """Find a row that a moment can share, such as that of its broadcast, without reordering its node's events."""
+    for row in rows[::-1]:
+        first = row[0]
+        if row == rows[-1] == [first] and any(fault.end for fault in fault_intervals([first.event, moment.event])):
+            return row
+        is_alike = (first.kind, first.text, first.event.detail) == (moment.kind, moment.text, moment.event.detail)
+        if is_alike and row[-1].kind == moment.kind != "invoke" and all(each.lanes != moment.lanes for each in row):
+            if moment.is_message and first.cause is moment.cause and first.lanes[0] == moment.lanes[0]:
+                return row
+            if row is rows[-1] and all(each.lanes[1:] == moment.lanes[1:] for each in row):
+                return row
+        if not first.is_message or any(lane in each.lanes for lane in moment.lanes[-1:] for each in row):
+            break
+    return None
+
+
+def _causes(moment: Moment) -> Iterator[Moment]:
+    """Yield a moment and its causes, through at most two timers, because a periodic timer leads back to the start."""
+    timers = 0
+    cause: Moment | None = moment
+    while cause and timers < 2:
+        yield cause
+        timers += cause.kind == "fire"
+        cause = cause.cause
+
+
+def _is_with_client(moment: Moment) -> bool:
+    return "." in moment.event.src + moment.event.dst
+
+
+def _size(rows: Sequence[Row]) -> float:
+    arrows = sum(row[0].is_message for row in rows)
+    return arrows + NOTE_SIZE * (len(rows) - arrows)
+
+
+def is_rejection(moment: Moment) -> bool:
+    """Return whether a message is a reply with a field such as `success=False`."""
+    is_reply = moment.is_message and moment.cause is not None and moment.cause.lanes == moment.lanes[::-1]
+    return is_reply and any(value is False for value in moment.event.body.values())
+
+
+def lanes_of(rows: Sequence[Row]) -> set[str]:
+    """Return the nodes and clients that need a lane."""
+    return {lane for row in rows for moment in row if moment.kind != "invoke" for lane in moment.lanes}

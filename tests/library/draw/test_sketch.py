@@ -1,0 +1,134 @@
+"""A sketch is small, and still shows what the failure is about."""
+
+import xml.etree.ElementTree as ET
+
+import pytest
+
+from autograder.notebooks.html import sanitize_html
+from ds101.draw.sketch import sketch
+from ds101.history import Operation
+from ds101.text import call_text
+from ds101.trace import Event, Trace
+from ds101.trials.fault_timeline import Span
+
+
+class Run:
+    """A trace in which one event happens every second."""
+
+    def __init__(self):
+        self.events = []
+
+    def add(self, kind, node="", cause=None, **fields):
+        number = len(self.events)
+        self.events.append(Event(f"e{number}", kind, float(number), node, number, cause, **fields))
+        return f"e{number}"
+
+    def message(self, src, dst, name, cause=None, fate="deliver", **body):
+        fields = {"src": src, "dst": dst, "type": name, "body": body}
+        self.last_send = self.add("send", src.partition(".")[0], cause, **fields)
+        return self.add(fate, dst.partition(".")[0], self.last_send, **fields)
+
+    def call(self, name, reply, **body):
+        invoked = self.add("invoke", "c1", type=name, detail=call_text(name, body))
+        received = self.message("c1.1", "n1", name, invoked, **body)
+        if reply:
+            self.message("n1", "c1.1", reply, received)
+        self.add("ok" if reply else "info", "c1", invoked, detail=f"{reply}()" if reply else "no reply")
+        return received
+
+    def heartbeats(self, count):
+        fired = None
+        for number in range(count):
+            fired = self.add("fire", "n1", self.add("set", "n1", fired), type="Tick")
+            self.message("n1", f"n{2 + number % 12}", "Beat", fired, number=number)
+        return fired
+
+    def sketch(self, timed=True, **options):
+        return sketch(Trace(self.events, timed=timed), **options)
+
+
+@pytest.fixture
+def run():
+    return Run()
+
+
+def labels(picture):
+    return {"".join(text.itertext()): text for text in ET.fromstring(picture.svg).findall(".//{*}text")}
+
+
+def test_an_empty_run_has_no_sketch(run):
+    assert run.sketch() is None
+
+
+def test_the_focus_is_circled_and_only_the_wrong_reply_is_red(run):
+    focus = run.call("Write", "Done", key="x")
+    picture = run.sketch(focus=focus, wrong=run.last_send)
+    assert picture.text == ("c1 → n1: Write(key='x')", "n1 → c1: Done() ✗")
+    assert [text for text, label in labels(picture).items() if "--d-bad" in label.get("style")] == ["Done() ✗"]
+    assert picture.svg.count("d-focus") == 1
+
+
+def test_polling_and_heartbeats_hide_neither_an_update_nor_a_fault(run):
+    run.call("Add", "Done", item="bread")
+    run.call("Remove", "Done", item="bread")
+    run.add("crash", "n1", detail="SIGKILL")
+    run.add("restart", "n1")
+    run.heartbeats(200)
+    for number in range(20):
+        focus = run.call("Look", "Items", number=number)
+    picture = run.sketch(focus=focus, headline="n1 still has 'bread'.")
+    assert {"n1: Remove(item='bread') → Done()", "crashes and restarts"} <= labels(picture).keys()
+    assert picture.text[-1].startswith("Not shown:")
+    assert float(ET.fromstring(picture.svg).get("height")) < 270
+
+
+def test_the_message_that_the_headline_names_is_found_among_many(run):
+    picture = run.sketch(focus=run.heartbeats(100), headline="n1 sent Beat(number=17) too early.")
+    assert "n1 → n7: Beat(number=17)" in picture.text
+
+
+def test_a_span_ends_the_picture(run):
+    run.heartbeats(100)
+    assert run.sketch(evidence=Span(0, 3)).text == ("n1: Tick fires", "n1 → n2: Beat(number=0)")
+
+
+@pytest.mark.parametrize(("timed", "last"), [(True, "3.000 s  c1: no reply in 3.00 s"), (False, "c1: no reply")])
+def test_a_missing_reply_is_drawn_with_its_time_if_the_run_has_a_clock(run, timed, last):
+    run.call("Read", None)
+    assert run.sketch(timed, headline="There was no reply within 3 s.").text[-1] == last
+
+
+def test_a_lost_broadcast_takes_one_row(run):
+    run.add("partition", body={"sides": [["n1"], ["n2", "n3"]]})
+    fired = run.add("fire", "n1", type="Tick")
+    for node in ("n2", "n3"):
+        run.message("n1", node, "Beat", fired, "drop")
+    assert run.sketch(focus=fired).text == ("partition n1 | n2 n3", "n1: Tick fires", "n1 → n2, n3: Beat() lost (2)")
+
+
+def test_an_exception_is_drawn_with_its_message(run):
+    run.add("error", "n1", run.message("n2", "n1", "Kept"), detail="KeyError: 'x'")
+    run.heartbeats(30)
+    assert run.sketch().text[:2] == ("n2 → n1: Kept()", "n1: KeyError: 'x'")
+
+
+def test_a_shortened_rejection_keeps_its_verdict_and_has_a_tooltip(run):
+    fields = {f"long_field_{number}": number for number in range(12)}
+    run.message("n1", "n2", "Reply", run.message("n2", "n1", "Append"), **fields, success=False)
+    picture = run.sketch()
+    assert any("success=False, …)" in label for label in labels(picture))
+    assert "long_field_11=11, success=False)</title>" in picture.svg
+
+
+def test_a_rejected_operation_is_drawn_as_a_bar_after_the_write(run):
+    run.call("Write", "Done", key="x")
+    run.call("Read", "Missing", key="x")
+    picture = run.sketch(evidence=Operation("c1", "n1", None, began=6.0, ended=11.0, outcome="ok"))
+    assert {"Write(key='x') → Done()", "Read(key='x') → Missing() ✗", "time"} <= labels(picture).keys()
+
+
+def test_values_stay_text_and_the_sanitizer_removes_nothing(run):
+    picture = run.sketch(focus=run.call("Write", "Done", key="<b>&"))
+    assert "Write(key='<b>&')" in labels(picture)
+    before, after = (ET.fromstring(markup) for markup in (picture.svg, sanitize_html(picture.svg)))
+    assert [(each.attrib, each.text) for each in after.iter()] == [(each.attrib, each.text) for each in before.iter()]
