@@ -2,8 +2,8 @@ r"""Sanitizing untrusted HTML, Markdown and terminal text, so that displaying it
 
 Parsing is left to nh3 (ammonia), an actively maintained sanitizer. This module defines the allowlist: text, tables,
 inline images, and the SVG that `ds101.draw` produces. It excludes scripts, forms, frames, links within the site, IDs
-and classes that the page's own scripts use, and styles that move content out of its box. The only stylesheet allowed is
-the one for ds101's diagrams.
+and classes that the page's own scripts use, and styles that move content out of its box. The only stylesheets allowed
+are those of ds101's diagrams and cards.
 
 >>> sanitize_html('<b onclick="alert()">bold</b><script>alert()</script>')
 '<b>bold</b>'
@@ -21,6 +21,7 @@ from typing import Any
 import nh3
 
 from ds101.draw.style import stylesheet
+from ds101.labs.reports.card.markup import style_element
 
 
 def _names(text: str) -> set[str]:
@@ -33,7 +34,7 @@ HTML = _names("""
 """)
 SVG = _names("svg g path rect circle ellipse line polyline polygon text tspan title desc")
 ATTRIBUTES = _names("""
-    class style title role aria-label alt width height colspan rowspan align scope start open href src
+    class style title role aria-label aria-level alt width height colspan rowspan align scope start open href src
     viewBox x y x1 y1 x2 y2 cx cy r rx ry dx dy d points transform fill stroke stroke-width stroke-dasharray
     stroke-linecap stroke-linejoin opacity font-size font-weight text-anchor data-sheet
 """)
@@ -49,7 +50,9 @@ UNSAFE = re.compile(
     r"url|expression|image|attr|(^|[\s,(])-\s*[.\d]|(?<![#\w])\d{5}", re.IGNORECASE
 )  # A negative length such as -9px would move content out of its box.
 SUMMARY_STYLE = "display: list-item; cursor: pointer"  # nbgrader's pages would hide the disclosure triangle.
-CLASSES = re.compile(r"(ds101|d)-[\w-]+|dataframe|highlight|hl-[\w-]+|[a-z][a-z0-9]{0,2}|ansi-[\w-]+")
+CLASSES = re.compile(
+    r"(ds101|d)-[\w-]+|dataframe|highlight|hl-[\w-]+|[a-z][a-z0-9]{0,2}|ansi-[\w-]+|(math|tex2)jax_ignore"
+)
 LINK = re.compile(r"https?://[^\s\\]+|mailto:[^\s\\]+")
 PICTURE = re.compile(r"data:image/(png|jpeg|gif|webp|svg\+xml);base64,[A-Za-z0-9+/=\s]*")
 PAINT = re.compile(r"#?[\w.%-]+|rgba?\([\d\s,.%]+\)")
@@ -69,18 +72,19 @@ INERT_BACKSLASH = "\\\u200b"  # The zero-width space is invisible, but keeps the
 def sanitize_html(html: Any) -> str:
     """Return HTML that runs no code, makes no requests, and stays inside its own box."""
     token = secrets.token_hex(16)
-    sheets = [stylesheet(True), stylesheet(False)]
+    placeholders = {
+        f"<style>{stylesheet(True)}</style>": f'<g data-sheet="{token}0"></g>',
+        f"<style>{stylesheet(False)}</style>": f'<g data-sheet="{token}1"></g>',
+        style_element(): f'<span data-sheet="{token}2"></span>',
+    }
     text = html if isinstance(html, str) else str(html)
-    for number, sheet in enumerate(sheets):
-        text = text.replace(f"<style>{sheet}</style>", _placeholder(token, number))
+    for sheet, placeholder in placeholders.items():
+        text = text.replace(sheet, placeholder)
     text = _cleaner().clean(text)
-    for number, sheet in enumerate(sheets):  # A placeholder in an attribute has escaped quotes, so it does not match.
-        text = text.replace(_placeholder(token, number), f"<style>{sheet}</style>")
+    # A placeholder in an attribute has escaped quotes, so it does not match.
+    for sheet, placeholder in placeholders.items():
+        text = text.replace(placeholder, sheet)
     return sanitize_formulas(text)
-
-
-def _placeholder(token: str, number: int) -> str:
-    return f'<g data-sheet="{token}{number}"></g>'
 
 
 @functools.cache

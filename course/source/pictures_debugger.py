@@ -1,8 +1,12 @@
-"""The README's screenshot of the debugger, which `make pictures` takes again in Chromium."""
+"""The screenshots of the debugger and of a check's card, which `make pictures` takes again in Chromium."""
 
 import shutil
+import tempfile
 from pathlib import Path
 
+import nbformat
+from nbclient import execute
+from nbformat.v4 import new_code_cell, new_notebook
 from playwright.sync_api import sync_playwright
 
 from ds101 import Call, Message, Node, on
@@ -10,7 +14,8 @@ from ds101.trials import Counterexample, Run, Trial, first_failure
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 
-PICTURE = Path(__file__).parents[1] / "images" / "debugger.png"
+ROOT = Path(__file__).parents[2]
+IMAGES = ROOT / "course/images"
 
 
 class Write(Message):
@@ -58,6 +63,18 @@ def replicas_converge(run: Run) -> bool:
     return len({state["value"] for state in run.states.values()}) == 1
 
 
+def door_card() -> str:
+    """Return the outputs of the practice check in lab00, which gives away no graded solution."""
+    lab = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4)
+    (door,) = [cell.source for cell in lab.cells if "class Door" in cell.source]
+    condition = "if request.room not in"
+    door = door.replace(condition, f'print("opening", request.room)\n        {condition}')
+    cells = [new_code_cell(f"from ds101 import Node, on\n{door}"), new_code_cell('check("lab00", Door)')]
+    with tempfile.TemporaryDirectory() as folder:
+        notebook = execute(new_notebook(cells=cells), cwd=folder)
+    return "".join(output.data["text/html"] for output in notebook.cells[-1].outputs)
+
+
 def main() -> None:
     writes = [Call("n1", Write(value)) for value in ("red", "green", "blue")]
     reads = [Call(node, Read(), after=0.02) for node in ("n2", "n3")]
@@ -65,6 +82,7 @@ def main() -> None:
     trials = (Trial(3, seed, 0.2, {"ada": writes, "bob": reads}, faults=reordering) for seed in range(100))
     trial = first_failure(Replica, replicas_converge, trials).trial
     debugger = Counterexample.as_it_is(trial, Replica, replicas_converge).debug()
+    card = door_card()
     with (
         sync_playwright() as playwright,
         playwright.chromium.launch(executable_path=shutil.which("chromium")) as browser,
@@ -72,8 +90,10 @@ def main() -> None:
         page = browser.new_page(viewport={"width": 1000, "height": 900})
         page.set_content(f"<!doctype html><body style='margin:8px'>{debugger.html()}")
         page.locator(".reason").wait_for()
-        page.locator(".ds101-player").screenshot(path=PICTURE)
-    print(f"drew {PICTURE}")
+        page.locator(".ds101-player").screenshot(path=IMAGES / "debugger.png")
+        page.set_content(f"<!doctype html><body style='width:920px;padding:8px'>{card}")
+        page.locator("body").screenshot(path=IMAGES / "card.png")
+    print(f"drew debugger.png and card.png in {IMAGES}")
 
 
 if __name__ == "__main__":

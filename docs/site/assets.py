@@ -23,6 +23,7 @@ from autograder.grading.assignments.release import bundle, leaks, release
 from autograder.grading.assignments.selection import Selection
 from autograder.grading.course import CourseError
 from ds101.debugger import page as debugger_page
+from ds101.labs.reports.card import markup as card_markup
 from ds101.live import player
 from ds101.practice import page as practice_page
 from ds101.puzzles import views as puzzle_views
@@ -85,6 +86,7 @@ def _runtime_files() -> Iterator[tuple[str, bytes]]:
         ".ds101-player:not([data-live])": player.viewer()[1],
         ".ds101-player[data-live]": player.viewer(player.MODULES + player.LIVE_MODULES)[1],
         f'.ds101-player[data-version="{debugger_version}"]': debugger_script,
+        ".ds101-card": card_markup.script(),
     }
     yield "viewers.json", json.dumps(scripts | _widget_scripts()).encode()
 

@@ -17,6 +17,7 @@ MAX_TEXT = 100_000  # Printed characters, and the characters in the plain text o
 MAX_OUTPUTS = 200
 MAX_RICH_SIZE = 20_000_000  # Characters in all rich outputs together.
 FLUSH_INTERVAL = 0.05  # The minimum number of seconds between two messages with printed text or updates.
+MAX_BURST = 10  # This many updates in quick succession are sent at once, because a long computation may follow.
 TOO_MUCH_OUTPUT = "\nThis cell has produced too much output, so the rest is not shown.\n"
 
 REPRESENTATIONS = {
@@ -55,11 +56,12 @@ class Outputs:
         self._ids = itertools.count(1)
         self._stream, self._text = "", ""
         self._updates: dict[str, Output] = {}
+        self._updated_at = 0.0
         self.begin()
 
     def begin(self) -> None:
         """Reset the limits for a new cell."""
-        self._characters = self._count = self._size = 0
+        self._characters = self._count = self._size = self._burst = 0
         self._full, self._last_stream, self._flushed_at = False, "", 0.0
 
     def write(self, stream: str, text: str) -> None:
@@ -112,7 +114,14 @@ class Outputs:
             self._is_within_limits()
             return
         self._updates[ident] = output
-        self._flush_if_due()
+        if monotonic() - self._updated_at >= FLUSH_INTERVAL:
+            self._burst = 0
+        self._burst += 1
+        self._updated_at = monotonic()
+        if self._burst <= MAX_BURST:
+            self.flush()
+        else:
+            self._flush_if_due()
 
     def error(self, error: BaseException, message: str, lines: list[str]) -> None:
         """Show an error, even if the cell has exceeded its limits."""

@@ -1,7 +1,7 @@
 """Replacement of the scripts and styles in saved outputs, for as long as they fit the saved markup and data.
 
-An *asset* is a script, a style sheet in a widget's form, or the version that ties a player to its script. An output's
-metadata names its assets in order, so that an outdated one never has to be recognized by its text.
+An *asset* is a script, the style sheet of a form or a card, or the version that ties a player to its script. An
+output's metadata names its assets in order, so that an outdated one never has to be recognized by its text.
 """
 
 from __future__ import annotations
@@ -20,7 +20,8 @@ from ds101.notebooks.widget_samples import MARKERS, samples
 
 KEY = "ds101_widgets"
 SCRIPT = re.compile(r"<script\b.*?</script>", re.S)
-ASSET = re.compile(rf'{SCRIPT.pattern}|&lt;style&gt;.*?&lt;/style&gt;|data-version="[^"]*"', re.S)
+STYLE = "&lt;style&gt;.*?&lt;/style&gt;|<style data-ds101>.*?</style>"
+ASSET = re.compile(rf'{SCRIPT.pattern}|{STYLE}|data-version="[^"]*"', re.S)
 HOST = re.compile(r'class="[^"]*ds101-(widget|player)')
 JSON_STRING = re.compile(r'"(?:\\.|[^"\\])*"')
 CONTENT_ATTRIBUTES = (

@@ -60,6 +60,20 @@ with Simulation(SampleStore, n=2, seed=1) as world:
         "puzzle": html((puzzle := play_level(LEVELS[0])).play(puzzle.moves[0])),
         "practice": html(practice(chapter=2)),
     }
+
+from ds101.labs.reports.card import html_layout, model
+
+status = model.Status.FAILS
+lines = (model.CodeLine(1, "return 'x'", is_marked=True), model.CodeLine(2, "x", was_skipped=True))
+pairs, sections = (("x", "x"),), (model.Section("x", "x", "x"),)
+properties = (model.PropertyRow("x", status, "x", "x", "x"),)
+evidence = model.Evidence(("x",), "x", model.Excerpt("x", "x", lines, "x", "x"), state=pairs, printed=pairs)
+card = model.Card(
+    "x", status, "x", "x", "x", detail="x", hint="x", notes=("x",), steps=(model.StepRow("x", status, True),),
+    lists_steps=True, evidence=evidence, properties=properties, score=(1, 1), sections=sections,
+)
+footer = model.Footer("x", properties, "x", sections)
+pages["card"] = html_layout.card_html(card, reveal=True) + html_layout.footer_html(footer)
 """
 # These widgets share one script, so only their markup tells them apart.
 MARKERS = {"prediction": "data-legend", "quiz": "data-why=", "knob": "&quot;range&quot;", "cut": "ds101-cut&quot;"}

@@ -1,6 +1,31 @@
 // Runs the cells of a lab page. Every run starts from a fresh namespace, so its result depends only on the current code.
 
 const PREREQUISITES = ["fixed", "setup", "task"];
+const HEADER_HEIGHT = 64; // In pixels.
+const MARGIN = 8;
+const INPUT_EVENTS = ["wheel", "keydown", "pointerdown", "blur"]; // A click in an output's frame causes only a blur.
+
+// Keeps a growing output in view until the visitor does anything else. If it does not fit, its top is shown.
+function reveal(output) {
+  const listeners = new AbortController();
+  let position = scrollY;
+  const observer = new ResizeObserver(() => {
+    if (!output.querySelector(".ds101-frame")) return;
+    const { top, bottom } = output.getBoundingClientRect(),
+      overflow = bottom - document.querySelector(".lab-bar").getBoundingClientRect().top + MARGIN;
+    scrollBy({ top: Math.min(top - HEADER_HEIGHT, Math.max(0, overflow)), behavior: "instant" });
+    position = scrollY;
+  });
+  const stop = () => {
+    observer.disconnect();
+    listeners.abort();
+  };
+  const options = { capture: true, passive: true, signal: listeners.signal };
+  for (const type of INPUT_EVENTS) addEventListener(type, stop, { ...options, capture: type !== "blur" });
+  // The page gets no wheel events from a frame.
+  addEventListener("scroll", () => output.matches(":hover") && scrollY !== position && stop(), options);
+  observer.observe(output);
+}
 
 export class Runner {
   #cells;
@@ -23,6 +48,7 @@ export class Runner {
     this.#current = run;
     target.view.busy = true;
     target.view.toolbar.after(this.#progress);
+    if (/^check\(/m.test(target.text)) reveal(target.view.output);
     try {
       const status = await this.#execute(run);
       if (!run.stopped) target.view.showStatus(status + (run.edited ? " The code has changed since." : ""));

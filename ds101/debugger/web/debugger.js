@@ -25,7 +25,7 @@ class DebuggerPanel {
     view.frame.prepend(html("div", "debugger", this.places));
     view.slider.parentNode.after(html("div", "debugger", this.story, panes, this.footer()));
     view.frame.classList.add("debugging");
-    view.frame.ariaLabel = "Debugger. Press the arrow keys to step, and hold Shift to step through one node's events.";
+    view.frame.ariaLabel = "Debugger. Press the arrow keys to move between events, and hold Shift to stay on one node.";
     view.frame.addEventListener("keydown", (event) => this.onKey(event), true);
     view.stepper = (direction) => this.go(timeline.neighbor(this.stop, direction, (stop) => this.isShown(stop)));
     view.onPosition = (row) => this.follow(row);
@@ -36,6 +36,13 @@ class DebuggerPanel {
       this.revealCode();
       this.revealChanges();
     }).observe(this.step);
+    // What was measured inside a closed fold is wrong once it opens.
+    view.host.closest("details")?.addEventListener("toggle", ({ target }) => {
+      if (!target.open) return;
+      this.step.replaceChildren();
+      this.step.style.minHeight = "";
+      this.go(this.stop);
+    });
   }
 
   footer() {
@@ -55,7 +62,7 @@ class DebuggerPanel {
       "help",
       limits.some(Boolean) && html("p", "limits", limits),
       html("span", "", "Click a value, a dict entry or a received message to see where it came from."),
-      html("span", "", key("←"), key("→"), " step, with ", key("Shift"), " one node"),
+      html("span", "", key("←"), key("→"), " move, with ", key("Shift"), " one node"),
       stops.some((stop) => stop.harness) && html("label", "", checkbox, "Also stop at nodes that are not yours"),
     );
   }
@@ -211,14 +218,14 @@ class DebuggerPanel {
     const back = left && this.button("back", "back", `↩ Back to ${timeline.nameOf(left)}`, () => this.back());
     if (back) back.title = "Undo the last jump (Backspace)";
     const parts = [
-      stop.number && html("span", "step-number", `step ${stop.number}`, total),
+      stop.number && html("span", "step-number", `event ${stop.number}`, total),
       html("strong", ["crash", "drop", "partition"].includes(stop.kind) ? "loss" : "", stop.title),
       stop.time && html("small", "", `at ${stop.time}`),
       back,
     ];
     this.story.ariaLive = this.view.playing ? "off" : "polite";
     this.story.replaceChildren(...parts.filter(Boolean));
-    this.view.slider.setAttribute("aria-valuetext", stop.number ? `step ${stop.number}` : stop.title);
+    this.view.slider.setAttribute("aria-valuetext", stop.number ? `event ${stop.number}` : stop.title);
   }
 
   showState(revealsChanges = true) {
@@ -236,11 +243,11 @@ class DebuggerPanel {
     return Object.assign(html("button", className, label), { type: "button", key, onclick });
   }
 
-  // Returns a link to the stop with an index, such as "sent in step 12". `title` begins its tooltip.
+  // Returns a link to the stop with an index, such as "sent in event 12". `title` begins its tooltip.
   link(index, prefix, followed, title) {
     if (index === undefined) return null;
     const stop = this.timeline.stop(index);
-    if (!stop) return html("span", "omitted", `${prefix} an omitted step`.trim());
+    if (!stop) return html("span", "omitted", `${prefix} an omitted event`.trim());
     const name = this.timeline.nameOf(stop);
     const link = this.button("", "link", `${prefix} ${name}`.trim(), (event) => {
       event.stopPropagation();

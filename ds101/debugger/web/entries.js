@@ -144,6 +144,6 @@ function entryRow(ui, variable, { path, value, isAssigned, origin, wasRemoved })
     prefix = isAssigned ? `before: ${action} in` : `${action} in`,
     link = ui.link(origin, prefix, undefined, `${variable.name}${path} was last ${action} in`),
     text = html("span", "value", value === null ? html("del", "", path) : [path, " = ", value]);
-  const row = html("div", "entry-row", text, link ?? html("span", "omitted", "added in this step"));
+  const row = html("div", "entry-row", text, link ?? html("span", "omitted", "added in this event"));
   return ui.jumpOnClick(row, origin);
 }

@@ -43,7 +43,8 @@ function callouts({ timeline }, stop, errors) {
   return [
     gap > 0 && callout("", "", `The ${gap.toLocaleString("en")} events before this one are not included.`),
     errors.map((text) => callout("bad", "Exception", text)),
-    isCutShort && callout("bad", "Crash", `${stop.node} crashes in this step, so some of its effects may be lost.`),
+    isCutShort &&
+      callout("bad", "Crash", `${stop.node} crashes during this event, so some of its effects may be lost.`),
     isHarness && callout("", "", `${stop.node} does not run your code, so its code and state are not shown.`),
     !isHarness && explanations[stop.kind] && callout("", "", explanations[stop.kind]),
   ];

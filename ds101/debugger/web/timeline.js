@@ -88,9 +88,9 @@ class Timeline {
     return kind ? ({ crash: "crashed", pause: "paused" }[kind] ?? "") : "not started";
   }
 
-  // Names a stop briefly, as in "step 12".
+  // Names a stop briefly, as in "event 12".
   nameOf(stop) {
-    if (stop.number) return `step ${stop.number}`;
+    if (stop.number) return `event ${stop.number}`;
     const names = { end: "the end", invoke: "the call", crash: "the crash", deliver: "the reply", drop: "the loss" };
     return names[stop.kind] ?? "the event";
   }

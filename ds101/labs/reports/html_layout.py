@@ -1,8 +1,4 @@
-"""The HTML of a lab's report, for a notebook or a feedback page. All text is escaped.
-
-A report always begins with the score, the broken rule, what happened and the hint. If a debugger shows the run, it
-comes next, and everything else is folded below it. Otherwise, the steps and the picture take its place.
-"""
+"""The whole report as HTML, and the report on a feedback page. All text is escaped."""
 
 from __future__ import annotations
 
@@ -12,14 +8,15 @@ from html import escape
 
 from ds101.checks import render
 from ds101.checks.render import VERDICT_SYMBOLS, with_code
+from ds101.labs.reports.card.composition import card_of, footer_of
+from ds101.labs.reports.card.html_layout import static_html
+from ds101.labs.reports.card.model import Section
 from ds101.labs.reports.content import ReportContent
 from ds101.labs.reports.symbols import colored
 from ds101.labs.specification import Property
 from ds101.verdict import Verdict
 
 ONE_LINE = "white-space:nowrap;overflow:hidden;text-overflow:ellipsis"
-# A notebook leaves a blank line after each paragraph, which would push the lead's code off the screen.
-COMPACT = ' style="margin:4px 0 0"'
 
 
 def without_debugger(report: ReportContent) -> str:
@@ -41,52 +38,25 @@ def without_debugger(report: ReportContent) -> str:
 
 
 def for_feedback(report: ReportContent) -> str:
-    """Render a graded report. Grading has its own seeds, so even a plain mistake keeps its replay line, in a fold."""
-    html = without_debugger(report)
-    if report.mistake:
-        html += _fold("The whole report", without_debugger(replace(report, verbose=True)))
-    return html
+    """Render a graded report as a card, followed by the reason for every lost point and the call that repeats it."""
+    card = card_of(report)
+    losses = tuple(_loss(report, prop) for prop in report.not_passing if prop.title in report.findings)
+    footer = replace(footer_of(report, card), more=losses)
+    run = ""
+    if report.explained:  # The page has no debugger to show what the card leaves out.
+        result = report.explanation(report.explained)
+        run = render.steps_html(result.steps) + render.picture_html(result)
+    return _frame(static_html(card, footer), _fold("The whole run", run))
 
 
-def above_debugger(report: ReportContent) -> str:
-    """Render the few lines that must share a screen with the debugger's first lead."""
-    return _frame(_cause(report))
-
-
-def below_debugger(report: ReportContent) -> str:
-    """Render the rest of a report whose run is shown by a debugger."""
-    return _frame(_folds(report), _paragraphs([report.why_no_leads, report.practice_note]))
-
-
-def awaiting_debugger(report: ReportContent) -> str:
-    """Render a report whose debugger is not ready yet. Its first lines will not move when the debugger appears."""
-    return _frame(_cause(report), _progress(report), _folds(report))
-
-
-def _cause(report: ReportContent) -> str:
-    result = report.explanation(report.lab.property(report.first))
-    others = "".join(f"&emsp;{_label(report, prop)}" for prop in report.not_passing if report.status_of(prop))
-    parts = [
-        f'<div style="{ONE_LINE}"><b>{escape(report.heading)}</b>{others}</div>',
-        _passing(report),
-        render.rule_html(result, attributes=COMPACT),
-        render.headline_html(result, attributes=COMPACT),
-        render.hint_html(result, attributes=COMPACT),
-        _paragraphs([remark.marked_up for remark in report.remarks(with_common_cause=False)], "b", COMPACT),
-    ]
-    return "".join(parts)
-
-
-def _folds(report: ReportContent) -> str:
-    result = report.explanation(report.lab.property(report.first))
-    properties = _paragraphs([report.common_cause]) + _list(report, report.not_passing)
-    parts = [
-        _fold("Steps and diagram", render.steps_html(result.steps) + render.picture_html(result)),
-        render.replay_html(result),
-        _fold("Other properties", properties) if len(report.not_passing) > 1 else "",
-        _fold("Ways to repeat this run", _paragraphs(report.tips)),
-    ]
-    return "".join(parts)
+def _loss(report: ReportContent, prop: Property) -> Section:
+    result = report.explanation(prop)
+    title = f"{prop.display_name} ({report.status_of(prop, ' of ')})"
+    if result.to_do:
+        return Section(title, result.headline)
+    is_above = prop is report.problem or prop.title in report.ruled_out
+    reason = "The reason is shown above." if is_above else report.reason_of(prop) or result.headline
+    return Section(title, f"Required: {prop.sentence}\n{reason}\nTo reproduce this result, run:", result.replay)
 
 
 def _passing(report: ReportContent) -> str:
@@ -115,11 +85,11 @@ def _item(report: ReportContent, prop: Property) -> str:
             f"<p>{with_code(reason)}</p><p>To reproduce this result, run {code}</p></details>"
         )
     separator = ":" if prop in report.passing else ". Required:"
-    return f"<li>{_label(report, prop, 'b')}{separator} {with_code(prop.sentence)}{details}</li>"
+    return f"<li>{_label(report, prop)}{separator} {with_code(prop.sentence)}{details}</li>"
 
 
-def _label(report: ReportContent, prop: Property, tag: str = "span") -> str:
-    label = f"{colored(report.symbol_beside_name(prop))} <{tag}>{escape(prop.display_name)}</{tag}>"
+def _label(report: ReportContent, prop: Property) -> str:
+    label = f"{colored(report.symbol_beside_name(prop))} <b>{escape(prop.display_name)}</b>"
     status = report.status_of(prop)
     return f"{label} ({status})" if status else label
 
@@ -132,10 +102,10 @@ def _fold(title: str, content: str) -> str:
     return f"<details><summary>{title}</summary>{content}</details>" if content else ""
 
 
-def _paragraphs(strings: Iterable[str], tag: str = "", attributes: str = "") -> str:
+def _paragraphs(strings: Iterable[str], tag: str = "") -> str:
     """Render each text that is not empty as a paragraph, inside `tag` if one is given."""
     opening, closing = (f"<{tag}>", f"</{tag}>") if tag else ("", "")
-    return "".join(f"<p{attributes}>{opening}{with_code(text)}{closing}</p>" for text in strings if text)
+    return "".join(f"<p>{opening}{with_code(text)}{closing}</p>" for text in strings if text)
 
 
 def _frame(*blocks: str) -> str:

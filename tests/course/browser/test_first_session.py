@@ -5,12 +5,10 @@ import re
 import nbformat
 import pytest
 from jupyterlab_session import all_have_run, choose, saved
-from nbformat.v4 import new_code_cell, new_notebook
 from paths import ROOT
 from playwright.sync_api import Page, expect
 from survivors import LONG_TIMEOUT, wait_until
 
-from ds101.labs.lab00.properties import NOT_OVERFULL
 from ds101.widgets import quiz
 
 pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
@@ -39,27 +37,6 @@ def test_the_home_page_leads_to_chapter_00_which_runs_from_top_to_bottom(address
     page.get_by_role("tab", name="Home.md").click()
     page.get_by_role("link", name="Switch to the weekend path").click()
     page.get_by_text("Switch to the full course").wait_for(state="attached")
-
-
-def test_the_rule_the_hint_and_the_code_of_the_first_lead_fit_on_one_screen(address, page, clone):
-    lab = nbformat.read(clone / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4)
-    (door,) = [cell.source for cell in lab.cells if "class Door" in cell.source]
-    cells = [new_code_cell(f"from ds101 import Node, on\n{door}"), new_code_cell('check("lab00", Door)')]
-    kernel = {"name": "python3", "display_name": "Python 3"}
-    nbformat.write(new_notebook(cells=cells, metadata={"kernelspec": kernel}), clone / "course/door.ipynb")
-    page.set_viewport_size({"width": 1440, "height": 900})
-    page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/door.ipynb", address))
-    page.get_by_text("| Idle").wait_for()
-    choose(page, "Run", "runmenu:run-all")
-
-    page.locator(".jp-OutputArea-executeResult").wait_for()
-    executed_lines = page.locator(".ds101-player mark")
-    executed_lines.first.wait_for()
-    page.locator(".jp-CodeCell").nth(1).evaluate("cell => cell.scrollIntoView({block: 'start'})")
-    rule = page.get_by_text(NOT_OVERFULL.statement)
-    for part in rule, page.locator(".ds101-hint"), *executed_lines.all():
-        expect(part).to_be_in_viewport(ratio=0.99)
-    expect(page.locator(".ds101-report table")).to_be_hidden()
 
 
 def answer_the_quiz_by_keyboard(page: Page) -> None:

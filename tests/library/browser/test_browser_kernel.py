@@ -142,6 +142,11 @@ def test_a_display_ends_with_its_last_update(page):
     assert last["data"] == {"text/plain": "99"}
 
 
+def test_a_few_quick_updates_do_not_wait_for_the_end_of_the_cell(page):
+    outputs = page.run("handle = display(0, display_id=True)\nfor i in 1, 2, 3: handle.update(i)")
+    assert [output["data"]["text/plain"] for output in outputs] == ["0", "1", "2", "3"]
+
+
 def test_a_trace_is_shown_as_a_diagram_and_its_class_as_text(page):
     page.run(HEART)
     assert "<svg" in page.run("w = Simulation(Heart, n=2); w.crash('n1'); w.trace")[0]["data"]["text/html"]

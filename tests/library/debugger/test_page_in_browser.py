@@ -51,7 +51,7 @@ def title(page):
 
 
 def number(page):
-    return int(re.match(r"step (\d+) of", page.locator(".step-number").text_content())[1])
+    return int(re.match(r"event (\d+) of", page.locator(".step-number").text_content())[1])
 
 
 def section(page, heading):
@@ -86,7 +86,7 @@ def test_clicks_lead_to_where_values_and_messages_came_from_and_back(shelf):
     assert "self.broadcast" in shelf.locator("mark.followed").text_content()
     shelf.keyboard.press("Backspace")  # The clicked element is gone, but the debugger must still have the focus.
     assert number(shelf) == 4
-    shelf.get_by_role("button", name="Back to step 5").click()
+    shelf.get_by_role("button", name="Back to event 5").click()
     assert number(shelf) == 5
     assert attribute(shelf, "items").locator(".value").text_content() == "['tea']"  # It shows n2 again.
 
@@ -104,7 +104,7 @@ def test_keys_step_through_all_events_or_those_of_one_node(shelf):
     assert walk("Shift+ArrowLeft", 3) == ["n2 receives Copy from n1", "n2 starts", "n2 starts"]
     assert walk("End", 1) == ["The run ends"]
     assert shelf.locator(".comparison").first.locator(".value").all_text_contents() == ["['tea', 'jam']", "['tea']"]
-    shelf.get_by_role("button", name="B step 4").click()
+    shelf.get_by_role("button", name="B event 4").click()
     assert "It stores nothing." in shelf.locator(".reason").text_content()
 
 
@@ -207,7 +207,7 @@ def test_a_click_on_a_dict_entry_goes_to_its_last_change(tables):
     }
     assert {text: target(text) for text in targets} == targets
     assert target("'new': 12") == 12
-    assert tables.locator(".entry-row").all_text_contents() == ["['new'] = 12added in this step"]
+    assert tables.locator(".entry-row").all_text_contents() == ["['new'] = 12added in this event"]
 
 
 @pytest.mark.parametrize(("name", "key", "step"), [("odd", "gone", 5), ("nested", "['y']['p']", 7)])
@@ -216,7 +216,7 @@ def test_the_keyboard_reaches_the_step_that_removed_an_entry(tables, name, key, 
     tables.keyboard.type(f"{key}x")
     assert "no such entry" in tables.locator(".entries").text_content()
     tables.keyboard.press("Backspace")
-    assert tables.locator(".entry-row .link").all_text_contents() == [f"removed in step {step}"]
+    assert tables.locator(".entry-row .link").all_text_contents() == [f"removed in event {step}"]
     tables.keyboard.press("Enter")
     assert number(tables) == step
     tables.keyboard.press("Backspace")

@@ -148,6 +148,7 @@ def test_scripts_and_styles_are_replaced_whatever_their_text(chapter, monkeypatc
     newer = {}
     for kind, html in samples().items():
         html = re.sub(r"(?s)<script>.*?</script>", lambda old: rf"<script>/\1/, {len(old[0])}</script>", html)
+        html = html.replace("<style data-ds101>", "<style data-ds101>a{}")
         newer[kind] = html.replace('data-version="', 'data-version="new').replace("&lt;style&gt;", "&lt;style&gt;a{}")
     monkeypatch.setattr(saved_widgets, "samples", lambda: newer)
     assert chapter.build() == "updated"

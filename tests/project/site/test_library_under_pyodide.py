@@ -60,6 +60,12 @@ class Result:
         return "".join(output.get("text", "") for output in self.outputs)
 
     @property
+    def displays(self) -> list[dict[str, str]]:
+        """The final content of each output that can be updated."""
+        latest = {output["transient"]["display_id"]: output["data"] for output in self.outputs if "transient" in output}
+        return list(latest.values())
+
+    @property
     def shown(self) -> dict[str, str]:
         """The last rich output or update, other than the cell's value."""
         return [output for output in self.outputs if output["output_type"].endswith("display_data")][-1]["data"]
@@ -112,13 +118,15 @@ def test_a_reference_solution_gets_full_practice_points_in_the_same_runs_as_on_c
     cells = [*definitions, RECORD_RUNS, check]
     result = run(*cells)
     assert result.ok, result.error
-    assert re.match(r"Task 1: (\d+) of \1 steps work", result.outputs[0]["data"]["text/plain"])
-    assert re.match(r"Task 1: ([1-9]\d*) of \1\. Lab: ", result.shown["text/plain"])
-    final = [output for output in result.outputs if output["output_type"] == "update_display_data"][-1]
-    for report in final["data"].values():
-        assert re.search(r"lab\d\d: ([1-9]\d*) of \1 points for Task 1 \(practice\)", report)
-        assert "The checks on real processes were not run" in report
-    assert any("so far" in output.get("data", {}).get("text/plain", "") for output in result.outputs[:-1])
+    card, footer = result.displays
+    assert re.search(r">(\d+) of \1 steps<", card["text/html"])
+    assert "The checks on real processes were not run" in card["text/html"]
+    assert re.search(r"([1-9]\d*) of \1 points \(practice\)", footer["text/html"])
+    text = " ".join(footer["text/plain"].split())
+    assert re.search(r"lab\d\d: ([1-9]\d*) of \1 points for Task 1 \(practice\)", text)
+    assert re.search(r"Task 1: ([1-9]\d*) of \1\. Lab: ", text)
+    assert "The checks on real processes were not run" in text
+    assert any("so far" in output.get("data", {}).get("text/html", "") for output in result.outputs[:-1])
 
     messages = []
     kernel = Kernel(lambda text: messages.append(json.loads(text)["output"]))
@@ -131,11 +139,11 @@ def test_a_buggy_solution_gets_a_counterexample(run):
     *definitions, check = first_task(next(lab for lab in NODE_LABS if lab.name.startswith(QUICK_LAB)))
     definitions[-1] += "\nmax = min"
     result = run(*definitions, check)
-    *_, debugger, folds, _ = (output["data"] for output in result.outputs if output["output_type"] == "display_data")
-    assert "Debugger of" in debugger["text/plain"]
-    report = [output for output in result.outputs if output["output_type"] == "update_display_data"][-1]["data"]
-    assert "✗" in report["text/plain"]
-    assert "<svg" in folds["text/html"]
+    card, footer = result.displays
+    assert "✗" in card["text/plain"]
+    assert "✗" in footer["text/plain"]
+    assert "<svg" in card["text/html"]
+    assert 'class="ds101-player"' in card["text/html"]
 
 
 def test_a_property_that_only_real_processes_check_is_inconclusive(run):

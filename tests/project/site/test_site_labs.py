@@ -82,8 +82,8 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
 
     write(page, TASK, "def total_order(log):\n    return sorted(log, key=lambda entry: entry.wall)")
     assert "Practice score: 0 of 4 points." in (text := run_check(page)), text
-    report = page.locator(".ds101-frame").nth(1).content_frame  # The debugger has a frame of its own.
-    expect(report.locator("body")).to_contain_text("happened before")
+    report = page.locator(".ds101-frame").first.content_frame
+    expect(report.locator(".ds101-card-fails .ds101-card-subject")).to_contain_text("Step")
     write(page, TASK, solution)
     expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
@@ -127,15 +127,18 @@ def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(contex
     page = open_lab(context, site_url, "lab12-leader-election")
     write(page, "Code for Task 1 · Grant votes", GENEROUS_VOTER)
     check = toolbar(page, "Check for Task 1 · Grant votes")
+    check.evaluate("toolbar => toolbar.scrollIntoView({block: 'end', behavior: 'instant'})")
     check.get_by_role("button", name="Run the check").click()
     expect(check.get_by_role("button", name="Stop")).to_be_hidden(timeout=CHECK_TIMEOUT_MS)
     cell = page.locator(".cell").filter(has=check)
     assert "Practice score" in (text := cell.inner_text()), text
-    frames = cell.locator(".ds101-frame")
-    expect(frames.first.content_frame.locator("body")).to_contain_text("1 of 5 steps work")
-    frame = frames.nth(2)  # The debugger is between the two halves of the report, which follows the ladder.
-    frame.scroll_into_view_if_needed()  # Chromium does not render a frame that is outside the window.
-    debugger = frame.content_frame
+    frame = cell.locator(".ds101-frame").first
+    card = frame.content_frame
+    expect(card.locator(".ds101-card-head")).to_contain_text("1 of 5 steps")
+    expect(card.locator(".ds101-card-marked")).to_be_in_viewport()
+    expect(frame).to_be_in_viewport(ratio=0.99)
+    card.get_by_text("Debugger", exact=True).click()
+    debugger = card.locator(".ds101-player")
     debugger.locator(".place").last.click()
     debugger.get_by_role("button", name="Previous event of").click()
     expect(debugger.locator("mark").last).to_contain_text("self.")
@@ -151,11 +154,12 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
 
     practice = "Practice: from a failing check to the bug"
     frames = run(f"Code for {practice}")
-    debugger = frames.nth(1).content_frame
-    expect(debugger.locator(".step-number")).to_contain_text("step 3 of")
+    debugger = frames.first.content_frame
+    debugger.get_by_text("Debugger", exact=True).click()
+    expect(debugger.locator(".step-number")).to_contain_text("event 3 of")
     expect(debugger.locator(".step-title")).to_contain_text("n1 receives Open")
-    for half in frames.first, frames.last:
-        expect(half.content_frame.locator("body")).not_to_contain_text("Grading")
+    for frame in frames.first, frames.last:
+        expect(frame.content_frame.locator("body")).not_to_contain_text("Grading")
 
     cells = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4).cells
     (door,) = [cell.source for cell in cells if "class Door" in cell.source]
@@ -163,7 +167,7 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
     expect(run(f"Code for {practice} (2)").first.content_frame.locator("body")).to_contain_text(
         "not broken in this run"
     )
-    expect(run(f"Code for {practice} (3)").first.content_frame.locator("body")).to_contain_text("1 of 1 points")
+    expect(run(f"Code for {practice} (3)").last.content_frame.locator("body")).to_contain_text("1 of 1 points")
 
 
 def test_two_tabs_share_a_draft_and_a_reset_needs_confirmation(context, site_url, tmp_path):

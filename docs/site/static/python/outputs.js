@@ -28,6 +28,7 @@ export class Frame {
   constructor(html, { script, viewers }, onRequest) {
     const sandbox = createOutputFrame(script, { html, viewers, theme: theme() });
     this.element = Object.assign(sandbox.frame, { className: "ds101-frame", title: "Output of the code" });
+    this.element.classList.toggle("attached", html.includes('class="ds101-card ds101-card-footer'));
     this.port = sandbox.port;
     this.element.addEventListener("ds101-repeat", ({ detail }) => this.send("repeat", detail));
     this.port.onmessage = ({ data }) => {

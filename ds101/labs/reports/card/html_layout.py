@@ -1,0 +1,210 @@
+"""The HTML of a card, for a notebook, the website or a feedback page. All text is escaped."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from html import escape
+
+from ds101.checks.render import with_code
+from ds101.labs.reports.card.markup import (
+    div,
+    element,
+    highlighted,
+    script,
+    scrolling,
+    separated,
+    span,
+    style_element,
+)
+from ds101.labs.reports.card.model import (
+    Card,
+    CodeLine,
+    Evidence,
+    Excerpt,
+    Footer,
+    PropertyRow,
+    Section,
+    Status,
+    StepRow,
+)
+from ds101.text import counted
+
+STATUS_WORDS = {Status.WORKS: "works", Status.FAILS: "fails", Status.UNKNOWN: "inconclusive", Status.OPEN: "pending"}
+NOTHING_PRINTED = "Nothing. Add a `print` to see it here."
+
+
+def card_html(card: Card, *, reveal: bool = False) -> str:
+    """Render a card as an output. With `reveal`, it scrolls into view if the student has just run its cell."""
+    debugger = card.evidence.debugger
+    fold = _fold("debugger", "Debugger", debugger.html()) if debugger else ""
+    return style_element() + _card(card, fold, reveal=reveal) + f"<script>{script()}</script>"
+
+
+def footer_html(footer: Footer) -> str:
+    """Render the output that follows a card."""
+    more = _fold("more", "More", "".join(map(_section, footer.more)))
+    return style_element() + _footer(footer, more) + f"<script>{script()}</script>"
+
+
+def static_html(card: Card, footer: Footer) -> str:
+    """Render a card and its footer for a page without scripts. Nothing is folded, and there is no debugger."""
+    return style_element() + _card(card) + _footer(footer, "".join(map(_section, footer.more)))
+
+
+def _frame(name: str, content: str, *, reveal: bool = False) -> str:
+    classes = f"ds101-card ds101-card-{name} mathjax_ignore tex2jax_ignore"
+    html = f'<div class="{classes}" style="border:1px solid #aab2bd"{" data-reveal" if reveal else ""}>{content}</div>'
+    return html.encode(errors="backslashreplace").decode()  # A notebook with a lone surrogate cannot be saved.
+
+
+def _card(card: Card, fold: str = "", *, reveal: bool = False) -> str:
+    panes = div("panes", _overview(card), _particulars(card))
+    return _frame(_tone(card.status), _head(card) + div("main", _message(card), panes) + fold, reveal=reveal)
+
+
+def _footer(footer: Footer, more: str) -> str:
+    points = element("b", "points", escape(footer.points))
+    verdicts = [span("", _symbol(row.status), " ", escape(row.name)) for row in footer.properties]
+    totals = div("totals", separated(points, *verdicts, span("remark", with_code(footer.note))))
+    return _frame("footer", totals + more)
+
+
+def _head(card: Card) -> str:
+    title = element("b", "title", escape(card.title))
+    pips = span("pips", *(_pip(number, step) for number, step in enumerate(card.steps, 1)))
+    working = sum(step.status is Status.WORKS for step in card.steps)
+    count = span("", f"{working} of {counted(len(card.steps), 'step')}") if card.steps else ""
+    return div("head", separated(title + pips, count))
+
+
+def _pip(number: int, step: StepRow) -> str:
+    works = step.status is Status.WORKS
+    words = f"Step {number}, {STATUS_WORDS[step.status]}: {step.title.replace('`', '')}"
+    names = "current" if step.is_current else "works" if works else ""
+    text = step.status.value if works else str(number)
+    return span(names, text, role="img", aria_label=words, title=words, aria_current="step" if step.is_current else "")
+
+
+def _message(card: Card) -> str:
+    return scrolling(
+        "message",
+        "Result",
+        div("subject", element("b", "label", escape(card.label)), " ", with_code(card.subject)),
+        # JupyterLab would add a real heading element to the notebook's table of contents.
+        div("headline", with_code(card.headline), role="heading", aria_level="3"),
+        div("detail", with_code(card.detail)),
+        *(div("note", with_code(note)) for note in card.notes),
+        div("hint", with_code(card.hint)),
+    )
+
+
+def _overview(card: Card) -> str:
+    """Render the left pane, which has the run, the steps or the properties."""
+    evidence = card.evidence
+    words = [div("row", escape(line)) for line in evidence.run]
+    leads = [div("quiet", with_code(lead)) for lead in evidence.other_leads]
+    return scrolling(
+        "pane",
+        "Overview",
+        div("picture", evidence.svg, aria_hidden="true" if words else ""),
+        div("block run", _caption("This run"), *words) if words else "",
+        _steps(card.steps) if card.lists_steps else "",
+        _properties(card),
+        div("block leads", _caption("Other places to look"), *leads) if leads else "",
+    )
+
+
+def _particulars(card: Card) -> str:
+    """Render the right pane, which has the advice, the code, the state and the output."""
+    evidence = card.evidence
+    return scrolling(
+        "pane",
+        "Details",
+        *map(_section, card.sections),
+        _code(evidence.code) if evidence.code else "",
+        _state(evidence),
+        _printed(evidence),
+        div("block quiet", with_code(evidence.note)),
+    )
+
+
+def _steps(steps: Sequence[StepRow]) -> str:
+    rows = [
+        div("step current" if step.is_current else "step", f"{number}.&ensp;{with_code(step.title)}")
+        for number, step in enumerate(steps, 1)
+    ]
+    return div("block list", _caption("The steps"), *rows) if rows else ""
+
+
+def _properties(card: Card) -> str:
+    if card.score:
+        points, maximum = card.score
+        heading = div("score", f"<b>{points}</b> of {counted(maximum, 'point')}")
+    else:
+        heading = _caption("Graded properties") if card.properties else ""
+    return div("block list", heading, *(_property(row, is_brief=bool(card.score)) for row in card.properties))
+
+
+def _property(row: PropertyRow, *, is_brief: bool) -> str:
+    name = f"<b>{_symbol(row.status)} {escape(row.name)}</b>"
+    outcome = span(f"outcome {_tone(row.status)}", escape(row.outcome))
+    if is_brief:
+        return div("property", separated(name, outcome), title=row.statement)
+    statement = div("quiet", with_code(row.statement))
+    return div("property", separated(name, outcome), statement, div("detail", with_code(row.reason)))
+
+
+def _section(section: Section) -> str:
+    return div(
+        "block", _caption(section.title), div("text", with_code(section.text)), div("call", escape(section.call))
+    )
+
+
+def _code(excerpt: Excerpt) -> str:
+    caption = _caption(excerpt.title, excerpt.event, excerpt.source)
+    listing = scrolling("listing", excerpt.title, *map(_line, excerpt.lines))
+    return div("block code", caption, listing, div("reason", with_code(excerpt.reason)))
+
+
+def _line(line: CodeLine) -> str:
+    content = span("number", f"{line.number or '':>3}  ") + span("source", highlighted(line.text))
+    if line.is_marked:
+        return div("line marked", content, role="group", aria_label="Marked line")
+    if line.was_skipped:
+        return div("line skipped", content, role="group", title="This line did not run.")
+    return div("line", content)
+
+
+def _state(evidence: Evidence) -> str:
+    rows = [div("row", f"<b>{escape(name)}</b> {escape(value)}") for name, value in evidence.state]
+    if not rows:
+        return ""
+    return div("block state", _caption("State", evidence.state_caption), scrolling("", "State", *rows))
+
+
+def _printed(evidence: Evidence) -> str:
+    if evidence.printed is None:
+        return ""
+    rows = [div("row", span("quiet", node and f"{escape(node)}  "), escape(text)) for node, text in evidence.printed]
+    if evidence.unprinted:
+        amount = f"last {len(rows)} of {len(rows) + evidence.unprinted:,} lines"
+    else:
+        amount = counted(len(rows), "line") if rows else NOTHING_PRINTED
+    return div("block printed", _caption("Printed", amount), scrolling("", "Printed", div("", *rows)))
+
+
+def _caption(title: str, text: str = "", place: str = "") -> str:
+    label = element("b", "label", escape(title))
+    return div("caption", separated(span("", label, " ", with_code(text)), span("", escape(place))))
+
+
+def _fold(name: str, title: str, content: str) -> str:
+    return element("details", name, f"<summary>{title}</summary><div>{content}</div>") if content else ""
+
+
+def _symbol(status: Status) -> str:
+    return span(f"symbol {_tone(status)}", status.value, role="img", aria_label=STATUS_WORDS[status])
+
+
+def _tone(status: Status) -> str:
+    return status.name.lower()

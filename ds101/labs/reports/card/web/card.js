@@ -1,0 +1,130 @@
+// Connects cards to JupyterLab. It follows keep.js, and runs again for every output and every update.
+// After Shift+Enter, the browser holds the next cell still, so a new output would grow out of the top of the window.
+
+const DOUBLE_PRESS_MS = 700; // Two presses within this time are one request.
+const SETTLING_MS = 1500; // JupyterLab may scroll to the next cell for this long.
+const MAX_CELLS_AHEAD = 2; // A student who is further below the check is no longer waiting for it.
+const ROOM_ABOVE = 52; // In pixels. The call of `check` stays visible if there is room.
+const MARGIN = 6;
+const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
+const RUN_BUTTON = '[data-command^="notebook:run-cell"], [data-command^="runmenu:run"]:not([data-command*="all"])';
+
+const activeCellOf = (notebook) => notebook?.querySelector(".jp-Cell.jp-mod-active");
+const indexOf = (cell) => Number(cell?.dataset.windowedListIndex);
+const viewOf = (cell) => cell.closest(".jp-WindowedPanel-outer");
+
+// There is one for the whole page. It remembers whether the student's last action was to run a cell.
+class Revealer {
+  request = null;
+  status = document.createElement("div");
+
+  constructor() {
+    const options = { capture: true, passive: true };
+    addEventListener("keydown", (event) => this.onKey(event), options);
+    addEventListener("pointerdown", (event) => this.onAction(event.target.closest?.(RUN_BUTTON)), options);
+    for (const type of ["wheel", "beforeinput"]) addEventListener(type, () => this.onAction(false), options);
+    // An update replaces the whole card, so a screen reader would miss a live region inside it.
+    this.status.role = "status";
+    this.status.style.cssText = "position:fixed;top:0;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)";
+    document.body.append(this.status);
+  }
+
+  onKey(event) {
+    if (MODIFIERS.includes(event.key)) return;
+    const isSaving = event.key === "s" && (event.ctrlKey || event.metaKey);
+    if (!isSaving) this.onAction(event.key === "Enter" && MODIFIERS.some((key) => event.getModifierState(key)));
+  }
+
+  onAction(runsCell) {
+    if (runsCell && performance.now() - this.request?.time < DOUBLE_PRESS_MS) return;
+    this.request = null;
+    if (runsCell) this.begin([...document.querySelectorAll(".jp-Notebook")].map(activeCellOf));
+  }
+
+  // `origins` has the cell that was active in each open notebook.
+  begin(origins) {
+    this.request = { origins, time: performance.now(), followed: new Set() };
+    this.status.textContent = "";
+  }
+
+  isAwaited(cell) {
+    const notebook = cell.closest(".jp-Notebook"),
+      origin = this.request?.origins.find((other) => notebook?.contains(other)),
+      ahead = indexOf(activeCellOf(notebook)) - indexOf(cell);
+    return indexOf(origin) <= indexOf(cell) && ahead >= 0 && ahead <= MAX_CELLS_AHEAD;
+  }
+
+  show(card, cell) {
+    if (!this.isAwaited(cell)) return;
+    const headline = card.querySelector(".ds101-card-headline")?.textContent ?? "";
+    if (this.status.textContent !== headline) this.status.textContent = headline;
+    if (!this.request.followed.has(cell)) this.follow(cell, this.request);
+  }
+
+  // Keeps a cell's card in view while it grows, until the student does anything else.
+  follow(cell, request) {
+    request.followed.add(cell);
+    const isCurrent = () => this.request === request && this.isAwaited(cell),
+      settled = performance.now() + SETTLING_MS;
+    const hold = () => {
+      if (!isCurrent()) return;
+      scrollToCard(cell);
+      if (performance.now() < settled) requestAnimationFrame(hold);
+    };
+    const observer = new ResizeObserver(() => {
+      if (!isCurrent()) observer.disconnect();
+      else if (isInView(cell, cell)) scrollToCard(cell); // A screen reader can scroll away without any input event.
+    });
+    observer.observe(cell);
+    requestAnimationFrame(hold);
+  }
+}
+
+// Scrolls as little as possible to show the last card of a cell. If it does not fit, its top is shown.
+function scrollToCard(cell) {
+  const cards = [...cell.querySelectorAll(".ds101-card")],
+    card = cards.findLast((each) => "reveal" in each.dataset);
+  if (!card) return;
+  const view = viewOf(cell),
+    bounds = view.getBoundingClientRect(),
+    above = card.getBoundingClientRect().top - bounds.top,
+    overflow = cards.at(-1).getBoundingClientRect().bottom + MARGIN - bounds.bottom;
+  const distance = Math.min(above - MARGIN, Math.max(overflow, Math.min(0, above - ROOM_ABOVE)));
+  if (Math.abs(distance) >= 1) view.scrollTop += distance;
+}
+
+// Returns whether any part of the cells from `first` to `last` is visible.
+function isInView(first, last) {
+  const bounds = viewOf(first).getBoundingClientRect();
+  return first.getBoundingClientRect().top < bounds.bottom && last.getBoundingClientRect().bottom > bounds.top;
+}
+
+// Nothing has observed the student before a page's first card, so this goes by the state of the notebook.
+function seemsUndisturbed(cell) {
+  const active = activeCellOf(cell.closest(".jp-Notebook")),
+    isTyping = document.activeElement.closest(".cm-content")?.textContent;
+  return active && !isTyping && isInView(cell, active);
+}
+
+function showMarkedLine(card) {
+  const line = card.querySelector(".ds101-card-marked"),
+    listing = line?.parentElement;
+  if (line) listing.scrollTop += line.getBoundingClientRect().bottom - listing.getBoundingClientRect().bottom;
+}
+
+function start(card) {
+  new ResizeObserver(() => showMarkedLine(card)).observe(card);
+  card.dataset.lmSuppressShortcuts = "true"; // Otherwise, the notebook would take Enter and the arrow keys.
+  keepPlace(card);
+  keepSaveShortcut(card);
+  const cell = card.closest(".jp-Cell");
+  if (!cell || !viewOf(cell)) return;
+  const isFirst = !globalThis.ds101Revealer;
+  globalThis.ds101Revealer ??= new Revealer();
+  const isRunning = cell.querySelector(".jp-InputPrompt")?.textContent.includes("*"); // A saved output never scrolls.
+  if (!isRunning || !("reveal" in card.dataset)) return;
+  if (isFirst && seemsUndisturbed(cell)) globalThis.ds101Revealer.begin([cell]);
+  globalThis.ds101Revealer.show(card, cell);
+}
+
+for (const card of document.querySelectorAll(".ds101-card:not([data-lm-suppress-shortcuts])")) start(card);
