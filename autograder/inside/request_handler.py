@@ -63,7 +63,7 @@ class RequestHandler:
         """Send a reply. If it is too large, send an error that blames the student's code instead."""
         frame = pack(reply)
         if len(frame) > MAX_FRAME_BYTES:
-            message = f"One step produced more than {MAX_FRAME_BYTES >> 20} MiB of data."
+            message = f"One call of your code produced more than {MAX_FRAME_BYTES >> 20} MiB of data."
             frame = pack(Raised(("Mistake",), message, "ds101.errors", None, CrashKind.MISTAKE))
         self.connection.sendall(frame)
 

@@ -37,7 +37,7 @@ CONNECT_ATTEMPTS = 3
 LOADING_TIMEOUT = 20.0  # seconds to load a solution
 HANDLER_TIMEOUT = 3.0  # seconds for one handler, which should need less than a millisecond
 MAX_DRAWS = 10_000  # random numbers per handler run
-EXITED = "the sandboxed process exited in the middle of a step"
+EXITED = "the sandboxed process exited in the middle of an event"
 UNSOLICITED_REPLY = "the sandboxed process sent a reply before it had received a request"
 SEPARATOR = "|"
 NODES = tuple(f"n{number}" for number in range(1, 10))  # Each node gets its own sandbox in each parallel world.
@@ -174,7 +174,7 @@ class Connection:
             draws += 1
             if draws > MAX_DRAWS:
                 self.close()
-                raise ProtocolError(f"one step requested more than {MAX_DRAWS:,} random numbers")
+                raise ProtocolError(f"one event requested more than {MAX_DRAWS:,} random numbers")
             _check_effect_count(reply.effects)
             try:
                 number = draw(reply)
@@ -272,4 +272,4 @@ class Connection:
 
 def _check_effect_count(effects: list[Any]) -> None:
     if len(effects) > MAX_EFFECTS:
-        raise ProtocolError(f"one step had more than {MAX_EFFECTS:,} effects")
+        raise ProtocolError(f"one event had more than {MAX_EFFECTS:,} effects")

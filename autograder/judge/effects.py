@@ -110,7 +110,7 @@ class MemoryQuota:
         """Charge one step's bytes to the quota. Raise `Mistake` if the step or the total is too large."""
         self.remaining -= size
         if size > MAX_STEP_BYTES:
-            raise Mistake(f"One step sent, stored or logged more than {MAX_STEP_BYTES >> 20} MiB.")
+            raise Mistake(f"One event sent, stored or logged more than {MAX_STEP_BYTES >> 20} MiB.")
         if self.remaining < 0:
             raise Mistake(f"The nodes sent and stored more than {MAX_TOTAL_BYTES >> 20} MiB in total.")
 

@@ -26,12 +26,12 @@ RunSources = Sequence[Iterator[ComparisonRun]]
 LABELS = "ABC"
 SECONDS = 3.5  # The CPU time for recording and comparing runs, which leaves time to display the result within 5 s.
 ENOUGH_PASSING_RUNS = 30
-RAISED = "This step raised the exception."
-REJECTED = "This step sent the message that ended the run."
-WRONG_REPLY = "This step sent the reply that the check rejected."
-LATEST = "This is one of the last steps. No passing run was found to compare this run with."
-LAST = "This is the last step of your code before the failure."
-EARLIER = "This is an earlier step of your code. Comparing runs found no evidence that it is wrong."
+RAISED = "This handler raised the exception."
+REJECTED = "This handler sent the message that ended the run."
+WRONG_REPLY = "This handler sent the reply that the check rejected."
+LATEST = "This is one of the last events. No passing run was found to compare this run with."
+LAST = "This is the last event that your code handled before the failure."
+EARLIER = "This is an earlier event. Comparing runs found no evidence that your code mishandled it."
 
 
 def find_leads(

@@ -62,7 +62,7 @@ class Debugger:
             report shows it.
 
     Raises:
-        Mistake: If a lead is not a step of the recording.
+        Mistake: If a lead is not an event of the recording.
     """
 
     def __init__(self, recording: Recording, leads: Sequence[Lead] = (), *, headline: str = "") -> None:
@@ -70,10 +70,10 @@ class Debugger:
         events = {step.event.id for step in recording.steps}
         for lead in self.leads:
             if lead.step.event.id not in events:
-                raise Mistake(f"Lead {lead.label} is not a step of this recording.")
+                raise Mistake(f"Lead {lead.label} is not an event of this recording.")
 
     def __repr__(self) -> str:
-        steps = counted(len(self.recording.steps), "step")
+        steps = counted(len(self.recording.steps), "event")
         return f"<Debugger of {steps}: display it in a notebook, or call save('debugger.html')>"
 
     def _repr_html_(self) -> str:

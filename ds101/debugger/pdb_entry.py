@@ -35,10 +35,10 @@ def enter_pdb(recording: Recording, step: int) -> None:
         raise unavailable_in_browser("pdb", "keyboard input")
     count = len(recording.steps)
     if type(step) is not int or not 1 <= step <= count:
-        raise Mistake(f"There is no step {step!r}. The steps of this run are numbered from 1 to {count}.")
+        raise Mistake(f"There is no event {step!r}. The events of this run are numbered from 1 to {count}.")
     chosen = recording.steps[step - 1]
     if not chosen.lines:
-        raise Mistake(f"Step {step} happens at {chosen.event.node}, and does not run any of your code.")
+        raise Mistake(f"Event {step} happens at {chosen.event.node}, and does not run any of your code.")
     console = sys.stdout
     debugger = _new_debugger()
     was_reached = False
@@ -59,7 +59,7 @@ def enter_pdb(recording: Recording, step: int) -> None:
     with observing_steps(observe), capturing(), suppress(Exception):
         recording.repeat()
     if not was_reached:
-        raise Mistake(f"Step {step} did not occur when the run was repeated, so the nodes are not deterministic.")
+        raise Mistake(f"Event {step} did not occur when the run was repeated, so the nodes are not deterministic.")
 
 
 class _Finished(Exception):

@@ -15,7 +15,7 @@ from ds101.trace import Trace
 
 Candidate = tuple[Step, str]  # A step, and the reason to look at it.
 
-LATE = "This step changed the storage, although a later message from the same sender had already arrived."
+LATE = "This handler changed the storage, although a later message from the same sender had already arrived."
 PREPARED = "This is the node's last change before it sent the rejected reply."
 STUCK = "This is one of the last changes that concern the stuck request or its data."
 EXCHANGE = "This is one of the last messages between groups that a node acted on before the stall."

@@ -28,7 +28,7 @@ def alt_text(model: DiagramModel, selection: Selection, message_paths: Sequence[
         if isinstance(item, Step):
             sentences += [_fault(item)] if item.head.kind in FAULTS else []
         elif isinstance(item, Fold):
-            sentences.append(f"{counted(len(item.hidden), 'repeated step')} folded.")
+            sentences.append(f"{counted(len(item.hidden), 'repeated event')} folded.")
         elif isinstance(item, Gap):
             sentences.append(f"{item.description[0].upper()}{item.description[1:]}.")
     return " ".join(sentences)

@@ -78,7 +78,7 @@ def with_step_counts(items: Sequence[Item], trace: Events) -> list[Item]:
         listed = numbers.get(after.id) if after else None
         skipped = len(set(range(low + 1, high + 1)) - folded - {listed})
         adjective = "earlier" if before is None else "more" if after else "later"
-        noun = f"{adjective} step" if skipped else f"{adjective} event"
+        noun = f"{adjective} event" if skipped else f"{adjective} unnumbered event"
         counted_items[index] = replace(gap, description=counted(skipped or len(gap.steps), noun))
     return counted_items
 
@@ -173,4 +173,4 @@ def _with_gaps(items: Sequence[Item], chosen: set[int], size: Size) -> Iterator[
 
 def _gap(items: Sequence[Item], adjective: str) -> Gap:
     steps = [step for item in items for step in _steps_of(item)]
-    return Gap(counted(max(len(steps), 1), f"{adjective} step"), items[0].at, steps)
+    return Gap(counted(max(len(steps), 1), f"{adjective} event"), items[0].at, steps)

@@ -134,7 +134,7 @@ def _left_out(steps: list[Step], where: str) -> Gap:
     if messages := _messages(steps):
         count = counted(messages, "message")
     else:
-        count = counted(sum(step.head.kind != "deliver" for step in steps), "step")
+        count = counted(sum(step.head.kind != "deliver" for step in steps), "event")
     span = f"{duration(steps[0].at)} to {duration(steps[-1].at)}"
     descriptions = {
         "before": f"{count} before this not shown ({span})",

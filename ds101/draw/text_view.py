@@ -160,7 +160,7 @@ def _shortened(lines: Sequence[Line]) -> Iterator[Line]:
         series = list(group)
         if len(series) > MAX_SIMILAR_LINES:
             middle = slice(MAX_SIMILAR_LINES - 2, -1)
-            series[middle] = [Line("", f"… {counted(len(series[middle]), 'more line')} in this step …")]
+            series[middle] = [Line("", f"… {counted(len(series[middle]), 'more line')} in this event …")]
         yield from series
 
 

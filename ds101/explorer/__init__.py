@@ -19,7 +19,7 @@
 ...     "At most one node is the leader."
 ...     return sum(view.state(node)["leads"] for node in view.nodes) <= 1
 >>> explore(Hasty, 2, invariants=one_leader)
-Exploration(broken: the invariant "one leader" does not hold, after 4 steps; 6 states)
+Exploration(broken: the invariant "one leader" does not hold, after 4 events; 6 states)
 >>> _.violation.schedule
 'n1!ElectionTimeout n2!ElectionTimeout'
 

@@ -28,7 +28,7 @@ DENIALS = {"eventually": "This never became true", "eventually_always": "This di
 
 
 def _length(trace: Trace) -> str:
-    return counted(len(trace.step_numbers), "step")
+    return counted(len(trace.step_numbers), "event")
 
 
 @dataclass(frozen=True)

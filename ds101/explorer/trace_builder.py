@@ -42,7 +42,7 @@ def describe_loop(trace: Trace) -> str:
     # The note that marks the loop is the only log line that belongs to no node.
     loop = list(dropwhile(lambda event: event.kind != "log" or event.node, trace))
     steps = sum(event.id in trace.step_numbers for event in loop)
-    part = f"The last {counted(steps, 'step')}" if steps else "The end of the run"
+    part = f"The last {counted(steps, 'event')}" if steps else "The end of the run"
     # The report does not list the calls of `set_timer`, so it would seem that the loop has overlooked these timers.
     fired = {(event.node, event.type) for event in loop if event.kind == "fire"}
     reset = {(event.node, event.type) for event in loop if event.kind == "set"} - fired

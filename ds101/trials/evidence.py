@@ -139,7 +139,7 @@ class Evidence:
 
     def _operations_text(self) -> str:
         if not self.operations:
-            return f"no operations, {counted(self.steps, 'step')}"
+            return f"no operations, {counted(self.steps, 'event')}"
         return f"{self.completed:,} of {counted(self.operations, 'operation')} completed"
 
     def _faults_text(self) -> str:

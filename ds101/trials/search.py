@@ -26,7 +26,7 @@ from ds101.verdict import Verdict
 __all__ = ["Check", "Found", "first_failure"]
 
 TRIALS_REMEDY = "Pass a list of trials, or call a generator, as in TrialGenerator(system, 100)(Random(1))."
-SHRINKING_ADVICE = "To see the steps of a shorter run, print Counterexample.of(found.trial, nodes, check)."
+SHRINKING_ADVICE = "To see the events of a shorter run, print Counterexample.of(found.trial, nodes, check)."
 
 
 @dataclass(frozen=True)

@@ -135,11 +135,11 @@ def test_every_step_count_in_a_report_is_the_number_of_numbered_rows(cell, searc
     result = cell(search)
     text, html = str(result.violation), unescape(result._repr_mimebundle_()["text/html"]).partition("<svg")[0]
     rows = str(len(re.findall(r"^ +\d+  ", text, re.M)))
-    assert re.findall(r"(\d+) steps?\b", text) == re.findall(r"(\d+) steps?\b", html) == [rows]
+    assert re.findall(r"(\d+) events?\b", text) == re.findall(r"(\d+) events?\b", html) == [rows]
 
 
 def test_an_undelivered_message_is_listed_but_is_not_a_step(cell):
     violation = cell(SEARCHES["undelivered messages"]).violation
     assert violation.steps == 1
-    assert "has 4 steps." in str(violation)
+    assert "has 4 events." in str(violation)
     assert re.search(r"\n +b → n1 +Sell.*still on its way", str(violation))

@@ -59,18 +59,18 @@ def _reason(accesses: Accesses, cycle: Contradiction, chain: list[int], position
         return ""
     previous, current = chain[position - 1], chain[position]
     if accesses.source.get(current) == previous:
-        return f"observed step {position}"
+        return f"observed operation {position}"
     if (previous, current) in cycle.proving_reads:
         read = accesses.items[cycle.proving_reads[previous, current]]
-        return f"is newer, because {read.client} read it after seeing step {position}"
+        return f"is newer, because {read.client} read it after seeing operation {position}"
     if accesses.items[previous].client == accesses.items[current].client:
-        return f"follows step {position} in the same session"
-    return f"began after step {position} ended"
+        return f"follows operation {position} in the same session"
+    return f"began after operation {position} ended"
 
 
 def _conclusion(accesses: Accesses, cycle: Contradiction, chain: list[int]) -> str:
     source = accesses.source[cycle.read]
     if not cycle.seen:
         return "observed the write before it happened"
-    observed = "the initial value" if source == INITIAL else f"step {chain.index(source) + 1}"
-    return f"comes after step {chain.index(cycle.missed) + 1}, but observed {observed}"
+    observed = "the initial value" if source == INITIAL else f"operation {chain.index(source) + 1}"
+    return f"comes after operation {chain.index(cycle.missed) + 1}, but observed {observed}"

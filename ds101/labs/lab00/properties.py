@@ -15,7 +15,7 @@ from ds101.trials import Run
 ANSWERED = Requirement("Every request gets a reply.", "Does every path through the handler call `self.send`?")
 NOT_OVERFULL = Requirement(
     "The door admits no more visitors than the open rooms hold.",
-    "Which attribute made the door think that there was space, and which step gave it that value?",
+    "Which attribute made the door think that there was space, and which event gave it that value?",
 )
 NOT_TURNED_AWAY = Requirement(
     "The door turns a visitor away only if the open rooms are full.",

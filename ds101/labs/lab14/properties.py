@@ -92,7 +92,7 @@ NOT_CORRECT = "The figures of FastStore do not count until it is linearizable an
     "lab14",
     points=2,
     title="fast store's linearizability",
-    hint="Which step did your optimization leave out, and what did that step guarantee?",
+    hint="What did your optimization leave out, and what did that part guarantee?",
     needs=("FastStore",),
     stages=(*FAST.simulated, FAST.processes),
 )
@@ -235,7 +235,7 @@ def sharded_linearizability(run: Run) -> CheckResult:
     "lab14",
     points=6,
     title="independent groups",
-    hint="Which group has the shard, and which step of its move is unfinished? Who repeats that step?",
+    hint="Which group has the shard, and which phase of its move is unfinished? Who repeats that phase?",
     needs=("ShardedStore",),
     stages=SHARDED.simulated,
     liveness=True,

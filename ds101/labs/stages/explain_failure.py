@@ -124,7 +124,7 @@ def explain_run(
     result = replace(result, note=result.note or ignored_note(trace))
     reply = rejected_reply(trace, result.evidence)
     if reply is not None and (step := trace.step_numbers.get(reply.cause or "")):
-        sender = f"{reply.node} sent the rejected reply at step {step}."
+        sender = f"{reply.node} sent the rejected reply at event {step}."
         result = replace(result, headline=f"{result.headline} {sender}")
     trace = relevant_part(prop, result, trace)
     trace = trace if len(trace) < FLOOD_EVENTS else trace.with_events(trace[:FLOOD_EVENTS_SHOWN])

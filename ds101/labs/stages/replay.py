@@ -138,6 +138,6 @@ def _up_to_impossible_step(parsed: Replay, error: ImpossibleStep) -> CheckResult
         if result.verdict is Verdict.BROKEN and any(event.kind == "error" for event in trace):
             return explain_run(parsed.prop, result, trace, parsed.line, parsed.classes())
     return not_applicable(
-        f"With your current code, step {len(error.before.split()) + 1} of this run, `{error.step}`, does not occur. "
+        f"With your current code, the event `{error.step}` of this run does not occur. "
         "This is common after a fix, for example because a message is no longer sent."
     )

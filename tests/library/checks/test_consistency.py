@@ -191,8 +191,8 @@ def test_reading_a_value_older_than_the_clients_last_write_breaks_read_your_writ
     )
     assert result.steps == (
         "1  ada  write(1)    0–1 s",
-        "2  ada  write(2)    2–3 s  follows step 1 in the same session",
-        "✗  ada  read() → 1  4–5 s  comes after step 2, but observed step 1",
+        "2  ada  write(2)    2–3 s  follows operation 1 in the same session",
+        "✗  ada  read() → 1  4–5 s  comes after operation 2, but observed operation 1",
     )
     assert monotonic_reads(history, MODEL).verdict is HOLDS
     assert "<svg" in result.svg()
@@ -251,8 +251,8 @@ def test_seeing_a_write_without_its_dependency_breaks_writes_follow_reads_and_ca
         result = guarantee(history, MODEL)
         assert result.verdict is BROKEN
         assert [step.split("  ")[-1].strip() for step in result.steps[1:]] == [
-            "observed step 1", "follows step 2 in the same session", "observed step 3",
-            "comes after step 1, but observed the initial value",
+            "observed operation 1", "follows operation 2 in the same session", "observed operation 3",
+            "comes after operation 1, but observed the initial value",
         ]  # fmt: skip
     assert monotonic_writes(history, MODEL).verdict is HOLDS
 

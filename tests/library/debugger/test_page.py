@@ -99,7 +99,7 @@ def test_a_run_without_events_has_only_an_end():
 
 
 def test_a_lead_from_another_run_is_rejected():
-    with pytest.raises(Mistake, match="Lead A is not a step of this recording"):
+    with pytest.raises(Mistake, match="Lead A is not an event of this recording"):
         Debugger(Recording(Trace([]), (), {}), [Lead("A", eventful_run().steps[0], "")])
 
 

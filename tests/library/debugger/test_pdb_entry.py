@@ -66,7 +66,7 @@ def test_an_exception_in_the_chosen_step_is_shown(session):
 
 @pytest.mark.parametrize("step", [0, -1, 10_000, "3", 2.0, True])
 def test_a_step_that_does_not_exist_is_an_error(gauge, step):
-    with pytest.raises(Mistake, match=r"There is no step .* numbered from 1 to \d+"):
+    with pytest.raises(Mistake, match=r"There is no event .* numbered from 1 to \d+"):
         judge("lab96", Overwriting).enter_pdb(step)
 
 

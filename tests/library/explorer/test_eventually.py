@@ -101,7 +101,7 @@ def some_node_passes(view):
 def test_an_infinite_loop_is_shown_and_can_be_replayed():
     violation = explore(Yielder, 2, eventually=some_node_passes, **MULTISET).violation
     assert (
-        violation.why == "The last 2 steps can repeat forever, and this property never becomes true: some node passes"
+        violation.why == "The last 2 events can repeat forever, and this property never becomes true: some node passes"
     )
     assert violation.schedule == "loop: n1>n2.Ping n2>n1.Ping"
     replayed = replay(Yielder, violation.schedule, 2, network="multiset")

@@ -85,7 +85,7 @@ def test_every_result_has_a_one_line_repr():
         "Exploration(inconclusive: 4 states, 3 steps deep; the depth limit of 3 was reached)",
         "Exploration(inconclusive: 100 states, 99 steps deep; the limit of 100 states was reached. "
         "The attribute Counter.count keeps growing. Give it a maximum, or limit the runs with timers= or prunes=)",
-        'Exploration(broken: the invariant "stays below" does not hold, after 4 steps; 4 states)',
+        'Exploration(broken: the invariant "stays below" does not hold, after 4 events; 4 states)',
         "Exploration(holds: five reached; 6 states, 5 steps deep; every handler ran)",
         "Exploration(broken: the moon can't be reached; all 25 states, 4 steps deep; "  # 1 + 3 * 8
         "timers=1 cut runs short; every handler ran)",
@@ -190,7 +190,7 @@ def test_a_counterexample_from_a_walk_is_reported_even_if_the_search_reaches_its
     assert result.verdict is Verdict.BROKEN
     assert violation is not None
     assert not violation.shortest
-    assert f"after at most {len(violation.trace.step_numbers)} steps" in repr(result)
+    assert f"after at most {len(violation.trace.step_numbers)} events" in repr(result)
     replayed = replay(paxos.WithoutPromiseCheck, violation.schedule, 3)
     assert not paxos.at_most_one_value_is_chosen(replayed.view)
     steps = violation.schedule.split()

@@ -156,7 +156,7 @@ def test_trials_that_tested_nothing_are_inconclusive_and_say_why(nodes, check, t
 @pytest.mark.parametrize(
     ("nodes", "check", "trials", "evidence"),
     [
-        (Ticker, always, lambda: [Trial(1)], "no operations, 2 steps; no faults injected"),
+        (Ticker, always, lambda: [Trial(1)], "no operations, 2 events; no faults injected"),
         (Replica, always, lambda: generated(faults=[LOSS]), "link faults injected; no trial"),
         (Echo, always, lambda: generated(nodes=1, faults=[CRASH, PARTITION]), "injected, but no partition"),
         (Echo, always, lambda: generated(faults=[CRASH, LOSS]), "no link fault affected a message"),

@@ -174,7 +174,7 @@ def chain(length: int, *extra: Event) -> Trace:
 def test_a_long_run_shows_its_last_steps_and_the_number_omitted() -> None:
     steps = steps_of(chain(40), at_most=6)
     assert len(steps) == 6
-    assert re.fullmatch(r"… \d+ earlier steps …", steps[0])
+    assert re.fullmatch(r"… \d+ earlier events …", steps[0])
     assert "Ball(number=39)" in steps[-1]
     assert [int(number) for step in steps[1:] for number in re.findall(r"number=(\d+)", step)] == [35, 36, 37, 38, 39]
 

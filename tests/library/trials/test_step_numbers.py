@@ -134,8 +134,8 @@ def test_each_row_has_the_number_that_the_debugger_gives_its_step():
 
 def test_a_violation_counts_the_steps_that_it_lists():
     violation = violation_with("a")
-    assert "The shortest counterexample has 2 steps." in violation.text()
-    assert ", after 2 steps: " in repr(violation)
+    assert "The shortest counterexample has 2 events." in violation.text()
+    assert ", after 2 events: " in repr(violation)
     assert len(violation.debug().recording.steps) == 2
 
 
@@ -168,7 +168,7 @@ def test_the_step_that_sent_the_last_message_is_listed_even_if_an_excerpt_omits_
 
 def test_a_gap_counts_the_numbers_that_it_skips():
     rows = steps_of(run_with_late_message().filter(after=20.0), at_most=4)
-    assert rows[0] == f"… {numbers(rows)[0] - 1} earlier steps …"
+    assert rows[0] == f"… {numbers(rows)[0] - 1} earlier events …"
 
 
 def test_a_labs_filter_does_not_abridge_a_short_run():
@@ -212,7 +212,7 @@ def rows_after_a_long_post(earlier_posts):
 def test_an_abridged_run_omits_the_middle_of_a_step_with_much_output():
     rows = rows_after_a_long_post(earlier_posts=40)
     assert [row.what for row in rows if row.kind == "log"] == ["“word0”", "“word1”", "“word79”"]
-    assert "… 77 more lines in this step …" in rows
+    assert "… 77 more lines in this event …" in rows
 
 
 def test_a_short_run_keeps_all_of_its_output():
