@@ -18,9 +18,11 @@ from autograder.mutants.counterexamples import Case, load_cases, solution
 from ds101.checks.result import holds
 from ds101.labs import judge
 from ds101.labs.ladders.climb import climbs_for
-from ds101.labs.reports import ladder_layout, text_layout
+from ds101.labs.reports.card.composition import card_of, step_card
+from ds101.labs.reports.card.text_layout import card_text, points_text
 from ds101.labs.reports.report import Report
 from ds101.labs.reports.standing import standing
+from ds101.labs.reports.text_layout import ladder_text
 
 LABS = [f"lab{number:02}" for number in range(1, 14)]
 CASES_PER_LAB = 2
@@ -42,11 +44,16 @@ def whole_report(lab: str, case: Case, breaks: frozenset[str]) -> Report:
     return replace(whole, replayed=False, saves=True, command=command)
 
 
-def with_ladders_and_points(report: Report, text: str) -> str:
-    """Surround the text of a report with the lines that the command prints before and after it."""
-    # A ladder that lists its steps is set off by blank lines.
-    ladders = [f"\n{each}\n" if "\n" in each else each for each in ladder_layout.as_text(report.lab, report.climbs)]
-    return "\n".join([*ladders, text, "", *standing(report, {})]).strip()
+def outputs_of(report: Report) -> tuple[str, str]:
+    """Return what the command prints by default, and with `--verbose`."""
+    lab_points = standing(report, {})
+    whole = [ladder_text(report.lab, report.climbs), replace(report, verbose=True).text(), *lab_points.lines]
+    if climb := report.climb_in_progress:
+        card = step_card(report.lab, climb)
+        report = replace(report, first="", debugger=None)
+    else:
+        card = card_of(report)
+    return f"{card_text(card)}\n\n{points_text(report, card, lab_points)}", "\n\n".join([card_text(card), *whole])
 
 
 def lines_of(text: str, width: int) -> int:
@@ -62,11 +69,7 @@ def main() -> None:
         breaks = {mutant.name: frozenset(mutant.breaks) for mutant in mutants_of(lab)}
         cases = [case for case in load_cases(lab) if case.mutant in breaks]
         for case in random.sample(cases, CASES_PER_LAB):
-            report = whole_report(lab, case, breaks[case.mutant])
-            paragraphs = [*text_layout.short_verdict(report), *text_layout.short_evidence(report)]
-            short = report.mistake or "\n\n".join(filter(None, paragraphs))
-            verbose = replace(report, verbose=True).text()
-            outputs = [with_ladders_and_points(report, text) for text in (short, verbose)]
+            outputs = outputs_of(whole_report(lab, case, breaks[case.mutant]))
             rows.append([lines_of(text, width) for text in outputs for width in WIDTHS])
             print(lab, rows[-1], case.mutant, flush=True)
     medians = [median(column) for column in zip(*rows, strict=True)]

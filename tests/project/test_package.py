@@ -153,7 +153,7 @@ def test_a_lab_can_be_checked_from_any_directory(python, home):
     assert before.stderr.startswith("Cannot find lab01-*.ipynb. Run `ds101 start` to get the notebook")
     course_folder(python, home)
     after = run(python, home, "-m", "ds101", "check", "lab01")
-    assert "Next, step 1: write encode" in after.stdout + after.stderr
+    assert "Begin by writing `encode`" in after.stdout + after.stderr
 
 
 def test_the_error_for_missing_jupyterlab_explains_how_to_install_it(monkeypatch):

@@ -99,7 +99,7 @@ class _LiveCheck:
     def finish(self) -> Report:
         report = self._report
         assert report is not None
-        if early := self._explained:
+        if (early := self._explained) is not None:
             findings = report.findings | {early.first: early.findings[early.first]}
             report = replace(report, findings=findings, debugger=early.debugger, why_no_leads=early.why_no_leads)
         if not report.replayed:  # One run says nothing about a whole task.

@@ -163,5 +163,6 @@ class Terminal:
         self._draft = ""
         for paragraph in paragraphs:
             if paragraph and paragraph not in self._printed:
-                print(printable(f"\n{paragraph}" if self._printed else paragraph), flush=True)
+                text = "\n".join(map(plain, paragraph.split("\n")))
+                print(printable(f"\n{text}" if self._printed else text), flush=True)
                 self._printed.append(paragraph)

@@ -28,8 +28,9 @@ def test_a_released_lab_runs_from_top_to_bottom_in_a_fresh_kernel(lab, untouched
 def test_every_check_in_an_unmodified_lab_names_the_next_task(lab, untouched):
     for cell in checks_of(untouched(lab)):
         text = text_of(cell)
-        assert "Next, step 1: write " in text, text
-        assert "in place of its `raise NotYet`" in text
+        assert "Step 1: " in text, text
+        assert "Begin by writing `" in text
+        assert "Replace its `raise NotYet`" in text
         assert text.rstrip().endswith("\n0")
         assert "Traceback" not in text
 

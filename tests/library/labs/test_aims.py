@@ -6,13 +6,14 @@ from random import Random
 
 import pytest
 from aimed_stage import LAB, PART, SITUATION, STAGE, TRIALS, aiming
+from cards import terminal_text
 from paths import SAMPLES
 
 from autograder.mutants import correct_solutions, labs, reference
 from autograder.mutants.__main__ import main
 from autograder.mutants.aims import aimed_stages, reaches
 from ds101.labs import judge
-from ds101.labs.reports import html_layout, text_layout
+from ds101.labs.reports import html_layout
 from ds101.labs.specification import Effort, find_lab
 from ds101.labs.stages import stage_workers
 from ds101.labs.stages.aim import Reach
@@ -34,7 +35,7 @@ def test_every_form_of_a_passing_report_says_once_that_most_trials_missed():
     report = check(lambda _: False)
     assert report.points == report.max_points
     assert sum(bool(finding.missed_aims) for finding in report.findings.values()) > 1
-    for text in (report.text(), "".join(text_layout.short_verdict(report)), html_layout.for_feedback(report)):
+    for text in (report.text(), terminal_text(report), html_layout.for_feedback(report)):
         assert text.count(WARNING) == text.count("This costs no points.") == 1
 
 

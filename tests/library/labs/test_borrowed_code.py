@@ -7,6 +7,7 @@ from textwrap import dedent
 from typing import Any
 
 import pytest
+from cards import unwrapped
 
 from autograder.mutants import correct_solutions, labs, mutants_of, parts_of
 from ds101.labs import check
@@ -113,4 +114,4 @@ def test_no_correct_solution_or_mutant_is_taken_for_borrowed_code(lab: str) -> N
 @pytest.mark.cluster
 def test_the_students_own_check_gives_no_points_and_says_why(capsys: pytest.CaptureFixture[str]) -> None:
     assert check("lab01", defined(USES["wrapper"])) == 0
-    assert f"This solution uses {PARTS}.reference_encode." in capsys.readouterr().out
+    assert f"This solution uses {PARTS}.reference_encode." in unwrapped(capsys.readouterr().out)

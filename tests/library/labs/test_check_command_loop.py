@@ -31,7 +31,7 @@ def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
     capsys.readouterr()
     assert not check_file("lab01", path, "frame format", Effort(), verbose=True)
     output = capsys.readouterr().out
-    assert output.startswith("lab01: frame format is still broken.")
+    assert output.splitlines()[1] == "Graded: frame format is still broken"
     (command,) = re.findall(r"Replay:  (.*)", output)
     assert not check_file("lab01", path, "", Effort(replay="last"))
 
@@ -40,12 +40,13 @@ def test_the_printed_command_replays_a_saved_test_case(tmp_path, capsys):
     run = subprocess.run(command, shell=True, env=environment, capture_output=True, text=True, check=False)
     assert (run.returncode, run.stderr) == (0, "")
     assert "frame format  (not broken in this run)" in run.stdout
-    assert f"Run the whole check:  {command.partition(' --replay')[0]}\n" in run.stdout
+    assert f"Run the whole check:\n  {command.partition(' --replay')[0]}\n" in run.stdout
 
 
 @pytest.mark.slow
 def test_a_saved_failure_of_a_later_task_does_not_wait_for_the_earlier_tasks(tmp_path, capsys, monkeypatch):
     limit_trials(monkeypatch, 4)
+    monkeypatch.setattr("ds101.labs.check_command.has_ladders", lambda *_: False)  # A failing step would come first.
     mutant = mutant_named("lab02", "no retries")
     path, effort = tmp_path / "solution.py", Effort(worlds=frozenset({"simulation"}))
     path.write_text(mutant.source(), encoding="utf-8")
@@ -58,4 +59,4 @@ def test_a_saved_failure_of_a_later_task_does_not_wait_for_the_earlier_tasks(tmp
     monkeypatch.setattr("ds101.labs.stages.trial_runner.TrialRunner.search", interrupt)
     with pytest.raises(KeyboardInterrupt):
         check_file("lab02", path, "", effort)
-    assert re.fullmatch(r"lab02: .+ is still broken\.", capsys.readouterr().out.splitlines()[-1])
+    assert re.fullmatch(r"Graded: .+ is still broken", capsys.readouterr().out.splitlines()[1])

@@ -158,7 +158,7 @@ def test_an_unfixed_bug_is_shown_again_without_shrinking(capsys, monkeypatch):
     again = capsys.readouterr().out
     assert "saved counterexample from an earlier check" in again
     assert steps_in(again) == steps_in(first) != []
-    assert again.index("unique is still broken.") < again.index("lab97: 0 of 3 points")
+    assert again.index("unique is still broken") < again.index("lab97: 0 of 3 points")
 
 
 def test_a_fix_deletes_the_counterexample_only_after_the_normal_trials(folder):

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
+from cards import unwrapped
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.errors import Mistake, NotYet
@@ -341,7 +342,7 @@ def test_check_returns_the_points_and_prints_the_report(capsys: pytest.CaptureFi
         return len(message.encode()).to_bytes(4, "big") + message.encode()
 
     assert check("lab01", encode) == 3
-    assert "a message of more than LIMIT bytes raises FrameTooLarge" in capsys.readouterr().out
+    assert "a message of more than LIMIT bytes raises FrameTooLarge" in unwrapped(capsys.readouterr().out)
 
 
 def test_an_unknown_part_is_named_in_the_error() -> None:

@@ -10,6 +10,7 @@ from random import Random
 from types import FunctionType
 
 import pytest
+from cards import unwrapped
 from gauge_lab import (
     EXPLORED,
     SIMULATED,
@@ -237,7 +238,7 @@ def test_an_error_in_the_analysis_costs_only_the_leads(monkeypatch, capsys):
     assert check("lab96", Overwriting) == 0
     output = capsys.readouterr().out
     assert "An acknowledged number decreased." in output
-    assert "failed with ZeroDivisionError" in output
+    assert "failed with ZeroDivisionError" in unwrapped(output)
 
 
 class BadEq:
@@ -303,13 +304,14 @@ def test_a_terminal_shows_the_verdict_before_the_analysis_and_each_part_once(bri
     monkeypatch.setattr(
         analysis, "find_leads", lambda *args: before.append(capsys.readouterr().out) or find_leads(*args)
     )
-    for first_line in "lab96: 0 of 1 points", "lab96: monotonic is still broken.":
+    for subject in "monotonic", "monotonic is still broken":
         check("lab96", Overwriting, verbose=True)
-        assert before[-1].startswith(first_line)
+        assert f"Graded: {subject}\n✗ An acknowledged number decreased." in before[-1]
+        assert "Hint:" in before[-1]
         output = before[-1] + capsys.readouterr().out
-        for part in "0 of 1 points", "Replay:", "Steps to look at first", "To stop in pdb":
+        for part in "0 of 1 points", "Replay:", "Events to look at first", "To stop in pdb":
             assert output.count(part) == 1
-        assert output.index("Replay:") < output.index("Steps to look at first") < output.index("To stop in pdb")
+        assert output.index("Replay:") < output.index("Events to look at first") < output.index("To stop in pdb")
 
 
 def test_the_whole_report_of_a_saved_failure_has_the_hidden_notes(brief_analysis, capsys):
@@ -326,7 +328,7 @@ def test_a_console_without_unicode_gets_the_leads(brief_analysis, monkeypatch):
     monkeypatch.setattr(sys, "stdout", console)
     check("lab96", Overwriting)
     check("lab96", Overwriting, verbose=True)
-    assert b"A. Step" in console.buffer.getvalue()
+    assert b"A. Event" in console.buffer.getvalue()
     assert b"<- lead A" in console.buffer.getvalue()
 
 
@@ -344,8 +346,9 @@ def test_ctrl_c_ends_the_analysis_and_keeps_the_report(steps, capsys):
         show_report("lab96", Interrupted, only="", effort=Effort())
     assert next(executions) == steps + 1
     output = capsys.readouterr().out
-    assert "0 of 1 points" in output
-    assert "Reading(" in output  # The steps take the place of the leads.
+    assert "number decreased" in output
+    assert "points" not in output
+    assert "Reading(" in output  # The events take the place of the leads.
     assert sys.gettrace() is None
 
 

@@ -6,15 +6,22 @@ from dataclasses import replace
 from types import ModuleType
 
 import pytest
+from cards import unwrapped
 
 from ds101 import Call, Message, Mistake, Node, Timer, on
 from ds101.browser.kernel import Kernel
 from ds101.checks.result import broken, holds
 from ds101.labs import Lab, NotYet, Property, check, judge
+from ds101.labs.check_command import check_file
+from ds101.labs.checking.checker import Checker
 from ds101.labs.ladders import Ladder, Peer, ladder
 from ds101.labs.ladders.climb import climb
-from ds101.labs.reports import display, ladder_layout
+from ds101.labs.reports import display
+from ds101.labs.reports.card.composition import step_card
+from ds101.labs.reports.card.html_layout import card_html
 from ds101.labs.reports.results import POINTS_KEY
+from ds101.labs.reports.text_layout import ladder_text
+from ds101.labs.specification import Effort
 from ds101.labs.stages import SimulationStage, judge_in_stages
 from ds101.trials import Trial
 from ds101.verdict import Verdict
@@ -132,37 +139,87 @@ def run_step(play, **parts):
 
 def test_a_complete_ladder_takes_one_line_and_the_report_ends_with_the_next_task(capsys):
     lines = shown(capsys, Office).splitlines()
-    assert lines[:2] == [
-        "Task 1: 2 of 2 steps work. The graded checks try harder cases.",
-        "lab96: 2 of 2 points for Task 1",
-    ]
+    assert lines[:2] == ["Task 1 · Office  ✓ ✓", "Task complete"]
+    assert "lab96: 2 of 2 points for Task 1" in lines
     assert lines[-1] == "Task 1: 2 of 2. Lab: 2 of 5. Next: Task 2 (Branch)."
 
 
-def test_a_failing_step_is_shown_with_its_exchange_before_the_graded_checks(capsys):
-    ladder_text, _, graded = shown(capsys, variant(take=constant)).partition("lab96: 0 of 2 points")
-    assert ladder_text.strip().splitlines() == [
-        "Task 1 (Office): 1 of 2 steps work (not graded)",
-        "  ✓ 1. Issue a ticket",
-        "  ✗ 2. Count the <tickets>",
-        "  Next, step 2, which does not work yet:",
-        "  Count the <tickets>. Add one each time.",
-        "    Two customers arrive.",
-        "    n1: Take() → Ticket(number=1)",
-        "    n2 → n1: Take() → Ticket(number=1)",
-        "  n2 should have received ticket 2.",
+def test_a_failing_step_is_the_only_problem_and_says_how_to_see_a_graded_one(capsys, monkeypatch):
+    monkeypatch.delattr(Checker, "_explain_first")
+    card, _, points = shown(capsys, variant(take=constant)).partition("lab96: 0 of 2 points")
+    assert card.splitlines()[:8] == [
+        "Task 1 · Office  ✓ [2]",
+        "Step 2: Count the <tickets>",
+        "✗ n2 should have received ticket 2.",
+        "  Hint: Add one each time.",
+        "",
+        "Run      Two customers arrive.",
+        "         n1: Take() → Ticket(number=1)",
+        "         n2 → n1: Take() → Ticket(number=1)",
     ]
-    assert "The tickets were [1, 1]." in graded
-    assert graded.endswith("Next: finish Task 1 (Office).\n")
+    assert "The tickets were" not in card + points
+    assert "check('lab96', Office, only='office')" in points
+    assert points.endswith("Next: finish Task 1 (Office).\n")
 
 
-def test_a_terminal_shows_the_leads_beside_a_failing_step_only_on_request(capsys):
-    assert "Steps to look at first" not in shown(capsys, variant(take=constant))
-    assert "Steps to look at first" in shown(capsys, variant(take=constant), verbose=True)
+def test_a_verbose_report_has_the_ladder_and_the_leads_of_the_graded_failure(capsys):
+    text = shown(capsys, variant(take=constant), verbose=True)
+    for part in "✓ 1. Issue a ticket", "✗ 2. Count the <tickets>", "The tickets were [1, 1].", "to look at first":
+        assert part in text
+
+
+def test_a_failing_step_does_not_wait_for_a_later_ladder(capsys):
+    def interrupt(_):
+        raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        check("lab96", variant(take=constant), variant(Branch, start=interrupt))
+    text = capsys.readouterr().out
+    assert "Step 2: " in text
+    assert "points" not in text
+
+
+def test_a_step_that_is_wrong_about_a_design_costs_no_points(capsys):
+    def start(self):
+        self.issued = 100
+
+    assert check("lab96", variant(start=start)) == 2
+    assert "full points anyway" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("faulty", "untouched"), [(Office, Branch), (Branch, Office)])
+def test_an_untouched_task_does_not_hide_a_graded_failure(faulty, untouched, capsys):
+    def take(self, _, client):
+        self.issued += not client.startswith("ada")
+        self.send(client, Ticket(self.issued))
+
+    text = shown(capsys, variant(faulty, take=take), variant(untouched, take=unwritten))
+    assert "✗ The tickets were [0, 0]." in text
+    assert "Begin by writing" not in text
+
+
+def test_the_command_writes_the_debugger_of_the_failing_step(monkeypatch, tmp_path):
+    monkeypatch.setitem(sys.modules, "ticket_nodes", sys.modules[__name__])
+    path, page = tmp_path / "solution.py", tmp_path / "run.html"
+    path.write_text("from ticket_nodes import constant, variant\nOffice = variant(take=constant)", encoding="utf-8")
+    assert not check_file("lab96", path, "", Effort(), debugger=page)
+    assert "n2 should have received ticket 2." in page.read_text(encoding="utf-8")
+
+
+def test_a_terminal_shows_a_faulty_line_once_within_80_columns_and_without_control_characters(capsys):
+    def take(self, request, client):
+        print("\x1b[2J" + "wide" * 50)
+        raise LookupError("\x1b[2J" + "long " * 50)
+
+    text = shown(capsys, variant(take=take))
+    assert "widewide" in text
+    assert "\x1b" not in text
+    assert text.count("raise LookupError") == 1
+    assert max(map(len, text.splitlines())) <= 80
 
 
 def test_the_html_of_a_ladder_escapes_its_text():
-    html = ladder_layout.as_html(LAB, [climb(LAB, LAB.ladders[0], {"Office": variant(take=constant)})])
+    html = card_html(step_card(LAB, climb(LAB, LAB.ladders[0], {"Office": variant(take=constant)})))
     assert "Count the &lt;tickets&gt;" in html
 
 
@@ -173,7 +230,7 @@ def test_a_stub_is_named_once_as_the_next_thing_to_write(capsys):
             raise NotYet
 
     text = shown(capsys, Office)
-    assert "Next, step 1: write Office.take," in text
+    assert "Begin by writing `Office.take`." in text
     assert "Next: write" not in text
     assert "to do" not in text
 
@@ -195,7 +252,7 @@ def test_a_mistake_is_diagnosed_once_in_the_step(capsys):
     def take(self, request, client):
         return Ticket(1)
 
-    assert shown(capsys, variant(take=take)).count("a return value is not sent") == 1
+    assert unwrapped(shown(capsys, variant(take=take))).count("a return value is not sent") == 1
 
 
 def test_an_exception_is_shown_with_its_line():
@@ -215,7 +272,7 @@ def test_the_steps_after_an_infinite_loop_are_not_tried(monkeypatch):
 
     monkeypatch.setattr(ladder, "STUCK_AFTER", 0.25)
     stuck = climb(LAB, LAB.ladders[0], {"Office": variant(take=take)})
-    (text,) = ladder_layout.as_text(LAB, [stuck])
+    text = ladder_text(LAB, [stuck])
     assert "infinite loop" in text
     assert "2. Count the <tickets> (not tried)" in text
 
@@ -241,10 +298,13 @@ def test_a_failing_ladder_names_an_unfinished_earlier_task(capsys):
     assert "builds on" not in shown(capsys, variant(Branch, take=constant))
 
 
-def test_only_the_task_in_progress_lists_its_steps(capsys):
-    assert shown(capsys, variant(take=constant), variant(Branch, take=constant)).count("1. Issue a ticket") == 1
-    # The student has skipped the first task, so both are listed.
-    assert shown(capsys, variant(take=unwritten), variant(Branch, take=constant)).count("1. Issue a ticket") == 2
+def test_only_the_task_in_progress_has_a_card(capsys):
+    text = shown(capsys, variant(take=constant), variant(Branch, take=constant))
+    assert text.startswith("Task 1 · Office")
+    assert text.count("Step 2: ") == 1
+    assert "Task 2 (Branch): 0 of 3, 1 of 2 steps" in text
+    # The student has skipped the first task.
+    assert shown(capsys, variant(take=unwritten), variant(Branch, take=constant)).startswith("Task 2 · Branch")
 
 
 def test_a_check_of_several_tasks_gives_the_points_of_the_one_in_progress(capsys):
@@ -281,7 +341,8 @@ def test_a_cell_has_the_ladder_first_and_renders_no_number(monkeypatch):
     messages = []
     monkeypatch.setitem(sys.modules, "ticket_nodes", sys.modules[__name__])
     Kernel(messages.append).run("from ticket_nodes import Office, check\ncheck('lab96', Office)")
-    assert "2 of 2 steps work" in messages[0]
+    assert "2 of 2 steps" in messages[-3]
+    assert "2 of 2 points" in messages[-2]
     assert json.loads(messages[-1])["output"]["data"] == {"text/plain": "2", "text/html": "<span></span>"}
 
 

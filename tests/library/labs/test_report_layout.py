@@ -5,21 +5,23 @@ import signal
 import subprocess
 import sys
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 
 import gauge_lab
 import pytest
 from gauge_lab import Correct, Overwriting, gauge_property, register
 from typer.testing import CliRunner
 
-from ds101.checks.result import broken, holds
+from ds101.checks.result import broken, holds, inconclusive
 from ds101.cli import app
-from ds101.debugger import Debugger, analysis
+from ds101.debugger import analysis
 from ds101.labs import check, judge
 from ds101.labs.checking.checker import Checker
-from ds101.labs.reports import display as report_display
+from ds101.labs.reports import screens
 from ds101.labs.reports.html_layout import for_feedback
-from ds101.labs.reports.interrupts import AFTER_THE_CHECK, NO_SCORE
+from ds101.labs.reports.interrupts import NO_SCORE
 from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.stages import investigation
 
@@ -40,16 +42,13 @@ class Cell:
 
     def __call__(self, value, display_id=False):
         self.outputs.append(value)
-        return self
-
-    def update(self, value):
-        self.outputs[0] = value
+        return SimpleNamespace(update=partial(self.outputs.__setitem__, len(self.outputs) - 1))
 
 
 @pytest.fixture
 def outputs(monkeypatch):
     cell = Cell()
-    monkeypatch.setattr(report_display, "notebook_display", lambda: cell)
+    monkeypatch.setattr(screens, "notebook_display", lambda: cell)
     return cell.outputs
 
 
@@ -87,15 +86,14 @@ class Interrupted(Correct):
 
 
 @pytest.mark.parametrize(("count", "line"), [(2, "  ✓ fine0, fine1  (2/2)"), (12, "  ✓ 12 properties hold  (12/12)")])
-def test_a_terminal_gets_the_cause_and_one_lead_without_the_steps(count, line, capsys):
+def test_a_terminal_gets_the_cause_and_one_lead_on_one_screen(count, line, capsys):
     register_with_passing(count)
     check("lab96", Overwriting)
     text = capsys.readouterr().out
     assert [each for each in text.splitlines() if "✓" in each] == [line]
-    assert is_in_order(text, " points", "Numbers only rise.", "number decreased", "Hint:", "A. Step", "B. Step")
-    assert text.count("Why:") == 1
+    assert is_in_order(text, "number decreased", "Numbers only rise.", "Hint:", "A place to look", "Also", " points")
+    assert text.count("\nWhy ") == 1
     assert "self.number = reading.number" in text
-    assert "n1 → n2" not in text
     assert "Replay:" not in text
     assert "verbose=True" in text
     assert len(text.splitlines()) <= 40
@@ -115,17 +113,37 @@ def test_a_terminal_keeps_the_steps_of_a_failure_without_leads(capsys, monkeypat
     assert is_in_order(capsys.readouterr().out, "Hint:", "n1 → n2", "There are no leads")
 
 
-def test_a_notebook_shows_the_cause_then_the_debugger_and_folds_the_rest(outputs):
+def test_a_notebook_shows_a_card_with_the_debugger_and_then_the_points(outputs):
     register_with_passing(2)
     check("lab96", Overwriting)
-    above, debugger, below, _ = outputs
-    assert isinstance(debugger, Debugger)
-    assert is_in_order(above.html, "2 of 3 points", "fine0, fine1", "Numbers only rise.", "number decreased", "Hint:")
-    for part in "<table", "<svg", "replay=":
-        assert part in below.html
-        assert part not in visible(above.html + below.html)
-    assert "ds101-leads" not in above.html + below.html
-    assert above.metadata == {POINTS_KEY: {"lab96": {"fine0": 1, "fine1": 1, "monotonic": 0}}}
+    card, footer = outputs
+    assert is_in_order(card.html, "number decreased", "Numbers only rise.", "A place to look", ">Debugger<")
+    assert "2 of 3 points" in visible(footer.html)
+    assert "replay=" in footer.html
+    assert "replay=" not in visible(footer.html)
+    assert footer.metadata == {POINTS_KEY: {"lab96": {"fine0": 1, "fine1": 1, "monotonic": 0}}}
+
+
+def test_the_card_is_final_before_the_other_properties_are_counted(outputs, monkeypatch):
+    record, cards = Checker._record, []
+    monkeypatch.setattr(Checker, "_record", lambda *args: cards.append(outputs[:1]) or record(*args))
+    register(gauge_property(), gauge_property("fine", lambda _: holds()))
+    assert check("lab96", Overwriting) == 1
+    assert cards[-1][0] is outputs[0]
+    assert "A place to look" in outputs[0].html
+
+
+def test_an_inconclusive_property_gets_the_card_if_none_is_broken(capsys):
+    register(gauge_property("vague", lambda _: inconclusive("Nothing happened.")))
+    assert check("lab96", Correct) == 0
+    assert "Inconclusive: vague\n? Nothing happened." in capsys.readouterr().out
+
+
+def test_the_card_of_a_replay_that_passes_claims_neither_success_nor_failure(capsys):
+    assert check("lab96", Correct, replay=judge("lab96", Overwriting).findings["monotonic"].replay)
+    text = capsys.readouterr().out
+    assert is_in_order(text, "did not break", "Run the whole check")
+    assert not {"✓", "✗"} & set(text)
 
 
 def test_a_debugger_whose_script_does_not_run_shows_the_leads():
@@ -133,36 +151,40 @@ def test_a_debugger_whose_script_does_not_run_shows_the_leads():
     assert "self.number = reading.number" in html.partition("<script>")[0]
 
 
-def test_without_a_debugger_the_steps_and_the_diagram_are_open_after_the_hint(outputs, monkeypatch):
+def test_without_a_debugger_the_diagram_is_open_after_the_headline(outputs, monkeypatch):
     monkeypatch.setattr(analysis, "SECONDS", -1)
     check("lab96", Overwriting)
     report, _ = outputs
     for html in report.html, for_feedback(judge("lab96", Overwriting)):
-        assert is_in_order(visible(html), "Hint:", "<table", "<svg")
+        assert is_in_order(visible(html), "number decreased", "<svg", "This run")
 
 
 def test_a_plain_mistake_is_printed_once_and_alone(capsys, monkeypatch):
     register_mistake()
     monkeypatch.delattr(investigation, "investigate")
     assert check("lab96", Correct) == 1
-    assert capsys.readouterr().out.startswith(f"{MISTAKE}\n\nTask 1: 1 of 3. ")
+    text = capsys.readouterr().out
+    assert text.count("no handler") == text.count("Add one.") == 1
+    assert "Hint:" not in text
+    assert "Task 1: 1 of 3. " in text
 
 
 def test_a_notebook_shows_a_plain_mistake_alone_and_saves_the_points(outputs):
     register_mistake()
     check("lab96", Correct)
-    output, _ = outputs
-    assert re.sub("<[^>]*>", "", output.html) == "Gauge has no handler for &lt;Reading&gt;.\nAdd one."
-    assert output.metadata[POINTS_KEY]["lab96"]["fine"] == 1
+    card, footer = outputs
+    assert is_in_order(card.html, "Gauge has no handler for &lt;Reading&gt;.", "Add one.")
+    assert "Numbers only rise." not in card.html
+    assert footer.metadata[POINTS_KEY]["lab96"]["fine"] == 1
 
 
 def test_the_run_of_a_plain_mistake_is_available_on_request(capsys):
     register_mistake()
     check("lab96", Correct, verbose=True)
-    assert is_in_order(capsys.readouterr().out, "1 of 3 points", "no handler", "Replay:")
+    assert is_in_order(capsys.readouterr().out, "no handler", "1 of 3 points", "Replay:")
     feedback = for_feedback(judge("lab96", Correct))
     assert "replay=" in feedback
-    assert "points" not in visible(feedback)
+    assert "no handler" in visible(feedback)
     assert "Why?" not in feedback
 
 
@@ -181,22 +203,26 @@ def test_an_interrupt_erases_the_partial_report_and_has_a_traceback_of_one_line(
     with pytest.raises(KeyboardInterrupt) as raised:
         check("lab96", Interrupted)
     assert raised.value._render_traceback_() == [NO_SCORE]
-    assert [(output.html, output.text, output.metadata) for output in outputs] == [("", "", {})]
+    assert [(output.html, output.text, output.metadata) for output in outputs] == [("", "", {})] * 2
 
 
 def test_an_interrupt_while_shrinking_prints_no_score(capsys, monkeypatch):
     monkeypatch.setattr(Checker, "_explain_first", interrupt)
     with pytest.raises(KeyboardInterrupt):
         check("lab96", Overwriting)
-    assert capsys.readouterr().out == ""
+    text = capsys.readouterr().out
+    assert "number decreased" in text
+    assert "points" not in text
 
 
 def test_an_interrupt_of_the_analysis_keeps_the_report(outputs, monkeypatch):
     monkeypatch.setattr(analysis, "find_leads", interrupt)
     with pytest.raises(KeyboardInterrupt) as raised:
         check("lab96", Overwriting)
-    assert raised.value._render_traceback_() == [AFTER_THE_CHECK]
-    assert is_in_order(visible(outputs[0].html), "0 of 1 points", "<table")
+    assert raised.value._render_traceback_() == [NO_SCORE]
+    card, footer = outputs
+    assert is_in_order(visible(card.html), "number decreased", "<svg")
+    assert (footer.text, footer.metadata) == ("Points not counted", {})
 
 
 def test_an_interrupted_command_prints_one_line_and_exits_with_130(tmp_path):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from cards import terminal_text
 from lab_techniques import BLOCKED, Technique
 
 from autograder.mutants import Mutant, mutant_named, mutants_of
@@ -10,7 +11,7 @@ from autograder.mutants.lab12.extensions import PRE_VOTE
 from ds101.checks.result import Requirement, broken
 from ds101.labs import judge
 from ds101.labs.checking.checker import Checker
-from ds101.labs.reports import html_layout, text_layout
+from ds101.labs.reports import html_layout
 from ds101.labs.ruled_out import RuledOut, attributed
 from ds101.labs.specification import Effort, find_lab
 
@@ -40,7 +41,7 @@ def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(t
     report = report_on_task(technique)
     assert report.lab.property(technique.title).title in report.broken
     assert report.ruled_out.keys() == report.broken
-    for text in (report.text(), "".join(text_layout.short_verdict(report)), html_layout.without_debugger(report)):
+    for text in (report.text(), terminal_text(report), html_layout.without_debugger(report)):
         assert text.count("rules out") == text.count(technique.rule) == text.count("✗") == 1
 
 

@@ -25,7 +25,9 @@ def test_an_untouched_task_is_reported_with_its_score_only_during_validation(mon
     assert capsys.readouterr().err == ""
     monkeypatch.setenv("NBGRADER_VALIDATING", "1")
     check("lab01", untouched())
-    assert "lab01: 0 of 4 points" in capsys.readouterr().err
+    message = capsys.readouterr().err
+    assert "lab01: 0 of 4 points" in message
+    assert "Begin by writing" in message
 
 
 def test_full_points_print_nothing_that_nbgrader_would_take_for_a_failure(monkeypatch, capsys):

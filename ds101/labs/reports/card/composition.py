@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from ds101.checks.result import CheckResult
 from ds101.errors import Crash
+from ds101.host import notebook_display
 from ds101.labs.replays.outcome import ReplayOutcome
 from ds101.labs.reports.card.model import Card, Evidence, Footer, PropertyRow, Section, Status, StepRow
 from ds101.labs.reports.content import Remark, ReportContent
@@ -20,9 +21,10 @@ if TYPE_CHECKING:
     from ds101.labs.ladders.climb import Climb
 
 STATUSES = {Verdict.HOLDS: Status.WORKS, Verdict.BROKEN: Status.FAILS, Verdict.INCONCLUSIVE: Status.UNKNOWN}
-MAX_HEADLINE_LENGTH = 120  # About one line of a card. Further sentences become the detail.
+MAX_HEADLINE_LENGTH = 170  # A longer account of a run becomes the detail, below the rule that it broke.
 LOCATION = re.compile(r"\s*[^:]+, line (?P<number>\d+)(, in [\w.<>]+)?(:  .*)?")  # as `format_location` writes it
-SENTENCE_END = re.compile(r"(?<=[^.]\.) ")
+# These additions to a message name a trial's settings or an event. Any other sentence may be the one that matters.
+ADDITION = re.compile(r"(?<=\.) (?=\([A-Z_]+ = |\S+ sent the rejected reply)")
 # A stub's docstring describes the finished method.
 ONLY_THIS_STEP = "Replace its `raise NotYet`. For now, write only what this step needs."
 FIX_ERROR_FIRST = "Fix this error first. It can make other steps fail too."
@@ -98,7 +100,7 @@ def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
     """Return the notes that the card does not have, and say how to get past a failing step."""
     shown = "\n".join((*card.notes, card.headline, card.detail)) if card else ""
     remarks = [remark for remark in report.remarks(with_common_cause=False) if remark.marked_up not in shown]
-    climb = report.climb_in_progress
+    climb = report.shown_climb
     if climb is None:
         return remarks
     task = [prop for prop in report.asked if report.climb_of(report.task_of(prop)) is climb]
@@ -106,9 +108,13 @@ def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
         remarks.append(Remark(FULL_POINTS_ANYWAY))
     elif any(prop in report.passing for prop in task):
         remarks.append(Remark(POINTS_CAN_FALL))
-    for prop in report.failures[:1]:
+    elif climb.working and report.is_complete and not report.failures:
+        remarks.append(Remark("The graded checks stopped at a `raise NotYet`."))
+    for prop in sorted(report.failures, key=lambda prop: prop not in task)[:1]:
         call = report.calls(prop).check(only=prop.display_name)
-        remarks.append(Remark("To see a graded failure", call))
+        # A graded cell must keep its call, because the value of that call is the task's score.
+        where = ", run this in a new cell" if notebook_display() else ""
+        remarks.append(Remark(f"To see a graded failure{where}", call))
     return remarks
 
 
@@ -147,7 +153,8 @@ def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
         return card
     if prop.title in report.ruled_out:
         return replace(card, label="Lab rule", subject="", detail=f"{card.detail} {result.first_line}".strip())
-    if result.rule.denial if result.rule else result.denial:
+    denial = result.rule.denial if result.rule else result.denial
+    if denial or len(card.headline) > max(MAX_HEADLINE_LENGTH, len(result.title)):
         return replace(card, headline=result.title, detail=f"{card.headline} {card.detail}".strip())
     return replace(card, detail=f"{card.detail} Required: {result.first_line}".strip())
 
@@ -159,7 +166,9 @@ def _success_card(card: Card, report: ReportContent, standing: Standing | None) 
         sections.append(Section("Practice score", report.practice_note))
     elif standing:
         more_seeds = report.calls(report.asked[-1]).check(seeds=5)
-        sections.append(Section("To be sure", "Grading uses other seeds. You can try more of them.", more_seeds))
+        sections.append(
+            Section("To be sure", "Grading uses other seeds. To try more, run this in a new cell:", more_seeds)
+        )
     if standing:
         sections.append(Section("To submit", standing.submission))
     return replace(
@@ -183,8 +192,7 @@ def _with_message(card: Card, message: str) -> Card:
         code = card.evidence.code
         if not (code and any(line.is_marked and line.number == int(place["number"]) for line in code.lines)):
             card = replace(card, sections=(Section("Where", place[0].strip()),))
-    if len(lines[0]) > MAX_HEADLINE_LENGTH:
-        lines[:1] = SENTENCE_END.split(lines[0], maxsplit=1)
+    lines[:1] = ADDITION.split(lines[0], maxsplit=1)
     return replace(card, headline=lines[0], detail="\n".join(lines[1:]))
 
 
@@ -193,7 +201,7 @@ def _ways_to_repeat(report: ReportContent) -> list[Section]:
     sections = [Section("Tip", tip.text, tip.call) for tip in report.suggestions()]
     for prop in report.failures:
         result = report.explanation(prop)
-        call = report.calls(prop).check(only=prop.display_name) if report.climb_in_progress else result.replay
+        call = report.calls(prop).check(only=prop.display_name) if report.shown_climb else result.replay
         if prop is report.problem and report.has_replay_line:
             found = f"It was found after {result.looked}." if result.looked else ""
             sections.append(Section("Replay line", f"This call repeats the run above. {found}".strip(), call))

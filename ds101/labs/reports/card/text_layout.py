@@ -16,6 +16,7 @@ from ds101.verdict import Verdict
 
 LINE_WIDTH = 80
 LABEL_WIDTH = 9
+UNBREAKABLE = "\N{NO-BREAK SPACE}"
 MAX_PRINTED_LINES = 8
 MAX_VALUE_LENGTH = 270  # about four lines
 
@@ -58,8 +59,9 @@ def points_text(report: ReportContent, card: Card | None, standing: Standing | N
     for line in _result_lines(report):
         lines += _wrapped(line.lstrip(), line.removesuffix(line.lstrip()))
     for remark in remarks_below(report, card):
-        lines += [f"{remark.text}:", f"  {plain(remark.call)}"] if remark.call else _wrapped(remark.text)
-    for paragraph in (_options(report, card), *(standing.lines if standing else ())):
+        lines += [f"{remark.text}:", f"  {remark.call}"] if remark.call else _wrapped(remark.text)
+    lines += [line.replace(UNBREAKABLE, " ") for line in _wrapped(_options(report, card))]
+    for paragraph in standing.lines if standing else ():
         lines += _wrapped(paragraph)
     return "\n".join(lines)
 
@@ -67,9 +69,12 @@ def points_text(report: ReportContent, card: Card | None, standing: Standing | N
 def _evidence_lines(evidence: Evidence) -> Iterator[str]:
     yield from _labeled("Run", evidence.run)
     if code := evidence.code:
-        marked = next((f", line {line.number}" for line in code.lines if line.is_marked), "")
-        rows = [f"{'>' if line.is_marked else ' '}{line.number or '':>4}  {line.text}" for line in code.lines]
-        yield from _labeled("Code", [f"{code.title}: {code.source}{marked}", code.event, *rows])
+        marked = [line.number for line in code.lines if line.is_marked]
+        place = f"{code.source}, line {marked[0]}" if len(marked) == 1 else code.source
+        yield from _labeled("Code", [f"{code.title}: {place}" + (code.event and f" ({code.event})")])
+        for line in code.lines:
+            margin = f" {'>' if line.is_marked else ' '}{line.number or '':>5}  "
+            yield from _wrapped(line.text, margin, hanging=LABEL_WIDTH)
         yield from _labeled("Why", [code.reason])
     if evidence.state:
         values = [truncate(f"{name} = {value}", MAX_VALUE_LENGTH) for name, value in evidence.state]
@@ -86,7 +91,7 @@ def _evidence_lines(evidence: Evidence) -> Iterator[str]:
 def _result_lines(report: ReportContent) -> Iterator[str]:
     tasks = list(dict.fromkeys(map(report.task_of, report.asked)))
     shown = report.task_of(report.problem) if report.problem else 0
-    if climb := report.climb_in_progress:
+    if climb := report.shown_climb:
         shown = report.lab.task_number(climb.ladder.part)
     for task in tasks:
         properties = [prop for prop in report.asked if report.task_of(prop) == task]
@@ -96,7 +101,7 @@ def _result_lines(report: ReportContent) -> Iterator[str]:
             label = report.lab.task_label(report.lab.last_part_of(properties[0]))
             climb = report.climb_of(task)
             steps = f", {climb.working} of {len(climb.ladder.steps)} steps" if climb else ""
-            yield f"  {label}: {points} of {sum(prop.points for prop in properties)}{steps}"
+            yield f"{label}: {points} of {sum(prop.points for prop in properties)}{steps}"
             if task != shown:
                 continue
         if passing:
@@ -104,7 +109,7 @@ def _result_lines(report: ReportContent) -> Iterator[str]:
             fits = len(line) <= LINE_WIDTH or len(passing) == 1
             yield line if fits else f"  ✓ {len(passing)} properties hold  ({points}/{points})"
         # Fixing a graded failure will not settle an inconclusive check, so that keeps its reason.
-        with_reason = () if report.climb_in_progress else (Verdict.INCONCLUSIVE,)
+        with_reason = () if report.shown_climb else (Verdict.INCONCLUSIVE,)
         yield from property_lines(report, [prop for prop in properties if prop in report.not_passing], with_reason)
 
 
@@ -117,11 +122,12 @@ def _options(report: ReportContent, card: Card | None) -> str:
     if report.can_replay_last:
         options.append(f"{calls.options(replay=LAST)} to repeat only this run")
     if card.evidence.debugger and report.command:
-        options.append(f"{calls.options(debugger='run.html')} to debug this run in a browser")
+        options.append(f"{calls.options(debugger='run.html')} for the debugger")
     if report.step_for_pdb:
         options.append(f"{calls.options(pdb=report.step_for_pdb)} to stop in pdb")
     if report.from_saved:
         options.append(f"{calls.options(fresh=True)} to search again")
+    options = [option.replace(" ", UNBREAKABLE) for option in options]
     return f"Add {join_names(options, 'or')}."
 
 
