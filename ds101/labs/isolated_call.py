@@ -29,6 +29,7 @@ from ds101.model.source_location import SourceLocation
 from ds101.model.state import IMMUTABLE
 from ds101.processes import Process, spawn
 from ds101.processes.authentication import accept_authenticated, connect_authenticated, new_key
+from ds101.processes.launcher import catch_up
 from ds101.processes.link import accept_from_child
 from ds101.processes.log_levels import reset_record_count
 
@@ -131,6 +132,14 @@ def start_process(function: Callable[..., Any], *arguments: Any, name: str) -> P
     """Run a function in a new process. If an argument is a remote part, the process starts where that part lives."""
     runner = runner_of(*arguments)
     return spawn(function, *arguments, name=name) if runner is None else runner.spawn(function, arguments, name)
+
+
+def forget_output() -> None:
+    """Drop the output that has been captured so far, because the attempt that produced it is about to be repeated."""
+    tail = getattr(current_sink.get(), "__self__", None)
+    if isinstance(tail, Tail):
+        catch_up()
+        tail.take()
 
 
 class IsolatedWorker:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from functools import partial, wraps
 from typing import Any, NoReturn
 
+from ds101.capture import capturing
 from ds101.errors import Crash, CrashKind, NodeError, Timeout
 from ds101.labs.formatting import format_bytes, format_outcome, format_value
 from ds101.labs.isolated_call import (
@@ -19,6 +20,7 @@ from ds101.labs.isolated_call import (
     Raised,
     Returned,
     TimedOut,
+    forget_output,
     machine_meets_deadline,
 )
 from ds101.labs.lab01.given import (
@@ -219,7 +221,8 @@ def _replacements_for(part: Any) -> Iterator[tuple[str, Any]]:
     ):
         try:
             if name in namespace:
-                play(Example(namespace))
+                with capturing():
+                    play(Example(namespace))
         except StepFailedError:
             yield name, reference
 
@@ -243,6 +246,7 @@ def _step_of(ladder: Ladder) -> Callable[[Callable[[Example, Replacements], None
                 _last_repaired[:] = solution
             instead = tuple(_replacements_for(part))
             example.lines[:] = [f"Your {name} does not work yet, so the reference is used." for name, _ in instead]
+            forget_output()
             return play(example, instead)
 
     return add

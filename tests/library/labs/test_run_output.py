@@ -14,6 +14,7 @@ from ds101.capture import MAX_LINES, capturing
 from ds101.debugger import record
 from ds101.labs import judge
 from ds101.labs.isolated_call import IsolatedWorker, TimedOut
+from ds101.labs.lab01.ladder import SERVE_LADDER
 from ds101.labs.stages.parallel import run_in_parallel
 from ds101.processes.progress import ProgressLine, redirect_progress
 from ds101.trials import Trial
@@ -100,6 +101,15 @@ def test_a_failing_test_case_has_only_its_own_output(capfd):
         report = judge("lab01", encode)
     assert report.findings[report.first].printed == (("solution", "printed"), ("solution", "INFO:root:logged"))
     assert capfd.readouterr() == ("", "")
+
+
+@pytest.mark.slow
+@pytest.mark.cluster
+def test_a_step_that_is_repeated_with_the_reference_has_the_output_of_one_attempt():
+    namespace = {"__name__": "solution"}
+    exec("def encode(message): print('encoding')\ndef serve(listener, timeout): print('serving')", namespace)
+    _, example = SERVE_LADDER.steps[0].attempt({"serve": namespace["serve"]})
+    assert example.output.lines == ["server | serving"]
 
 
 @pytest.mark.slow

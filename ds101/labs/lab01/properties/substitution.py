@@ -14,7 +14,7 @@ from typing import Any
 
 from ds101.capture import capturing
 from ds101.checks.result import CheckResult
-from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned
+from ds101.labs.isolated_call import IsolatedWorker, Outcome, Returned, forget_output
 from ds101.labs.lab01.given import Replacements
 from ds101.labs.lab01.harness import ReferenceDecoder, frame, reference_encode
 from ds101.labs.lab01.properties.common import CALL_TIMEOUT
@@ -132,6 +132,7 @@ def with_correct_dependencies(check: Check) -> Check:
     def wrapper(part: DependentPart, case: Any) -> CheckResult:
         result = check(part, case)
         if result.verdict is Verdict.BROKEN and not result.to_do and part.replace_buggy_dependencies():
+            forget_output()
             result = check(part, case)
         return part.with_note(result)
 
