@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from difflib import SequenceMatcher
-from functools import lru_cache
+from functools import cache, lru_cache
 from hashlib import sha256
+from pathlib import Path
 
 from nbformat import NotebookNode
 
@@ -16,6 +17,7 @@ MIN_MATCH = 3  # shorter runs of equal words are a coincidence, and stay part of
 MAX_COMPARED = 5_000  # in words; a longer cell counts as the student's own, because a diff takes quadratic time
 WORD = re.compile(r"\w+")
 TOKEN = re.compile(r"\S+\s*")
+RELEASED_TEXT = Path(__file__).with_name("released_text.txt")  # `make record` extends it.
 
 
 @dataclass(frozen=True)
@@ -45,7 +47,15 @@ def is_written(cell: NotebookNode, original: NotebookNode) -> bool:
 
 def is_pristine(cell: NotebookNode) -> bool:
     """Return whether a cell is unedited text from any release: the build derives a cell's ID from its content."""
-    return str(cell.get("id", ""))[:12] == sha256(f"{cell.cell_type}\n{cell.source}".encode()).hexdigest()[:12]
+    if str(cell.get("id", ""))[:12] == _digest(f"{cell.cell_type}\n{cell.source}"):
+        return True
+    # Some editors replace the IDs. Text that has since been reworded would then look like the student's own.
+    return text_digest(cell.source) in _released_text()
+
+
+def text_digest(source: str) -> str:
+    """Return the digest that stands for a text cell in `released_text.txt`."""
+    return _digest(collapse_whitespace(source))
 
 
 def word_similarity(first: str, second: str) -> float:
@@ -58,7 +68,8 @@ def compare(cell: NotebookNode, released: NotebookNode) -> Edit:
     """Find the original of a submitted cell, and what the student added to it."""
     position = _position(cell, released)
     # The ID of a task or an answer is derived from the reference solution, which a submission may contain.
-    if is_pristine(cell) and not any(name_of(other) and other.get("id") == cell.id for other in released.cells):
+    named_ids = (other.get("id") for other in released.cells if name_of(other))
+    if is_pristine(cell) and cell.get("id", "") not in named_ids:
         return Edit(cell, True, position, "")
     if position is None:
         return Edit(cell, False, None, cell.source.strip())
@@ -84,6 +95,16 @@ def added_text(original: str, edited: str) -> str:
             passages.append("".join(tokens[start : block.b]).strip())
             start = block.b + block.size
     return "\n\n".join(filter(None, passages))
+
+
+def _digest(text: str) -> str:
+    return sha256(text.encode()).hexdigest()[:12]
+
+
+@cache
+def _released_text() -> frozenset[str]:
+    lines = RELEASED_TEXT.read_text(encoding="utf-8").splitlines()
+    return frozenset(digest for line in lines if not line.startswith("#") for digest in line.split())
 
 
 def _position(cell: NotebookNode, released: NotebookNode) -> int | None:

@@ -8,6 +8,7 @@ import nbformat
 import pytest
 from grading_course import LAB, ROOT, make_course, recorded, released, run, scores, solved, submit
 from grading_fake import fake_grade
+from lab_notebooks import released as released_lab
 from nbformat import NotebookNode, v4
 
 from autograder.execute import close_judge_process, execute
@@ -15,6 +16,7 @@ from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import Course
 from autograder.grading.submissions.prepare import Prepared, prepare
+from autograder.grading.submissions.written import gather_answers
 from autograder.jobs import Question
 from autograder.judge.interruptions import hold_interrupted
 from ds101.notebooks.convert import name_cells
@@ -102,6 +104,20 @@ def test_the_prose_of_an_earlier_release_and_a_changed_experiment_are_not_answer
     experiment.source = experiment.source.replace("SLICE = 1", "SLICE = 3")
     result, cells = prepared(source, notebook)
     assert (result.review_reasons, {cells[name] for name in ANSWERS}) == ({}, {"YOUR ANSWER HERE"})
+
+
+@pytest.mark.parametrize("keep_ids", [True, False])
+@pytest.mark.parametrize("release", ["1.0.0", "1.1.0", "1.1.1"])
+def test_only_the_students_own_text_in_a_recorded_notebook_can_be_an_answer(release: str, keep_ids: bool) -> None:
+    path = ROOT / f"tests/project/compatibility/format1-{release}/lab05-logical-clocks.ipynb"
+    notebook, current = nbformat.read(path, as_version=4), released_lab("lab05")
+    for number, cell in enumerate(notebook.cells):
+        cell.id = cell.id if keep_ids else f"cell{number}"
+    assert gather_answers(notebook, current, ()) == {}
+
+    notebook.cells[0].source += f"\n\n{TEXT}"
+    name, *_ = gather_answers(notebook, current, ())
+    assert TEXT in notebook.cells[index_of(notebook, name)].source
 
 
 CODE_PLACES = {

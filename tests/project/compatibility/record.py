@@ -19,6 +19,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import textwrap
 from collections.abc import Iterable, Iterator
 from contextlib import closing, suppress
 from dataclasses import asdict
@@ -287,6 +288,19 @@ def record(folder: Path) -> None:
     record_stages(folder)
 
 
+def add_released_text() -> None:
+    """Add the labs' new text cells to those that the grader never takes for a student's writing."""
+    from lab_notebooks import LABS, released
+
+    from autograder.grading.assignments.edits import RELEASED_TEXT, name_of, text_digest
+
+    known = RELEASED_TEXT.read_text(encoding="utf-8")
+    cells = (cell for lab in LABS for cell in released(lab).cells if cell.cell_type == "markdown" and not name_of(cell))
+    new = {text_digest(cell.source) for cell in cells} - set(known.split())
+    lines = textwrap.wrap(" ".join(sorted(new)), width=120)
+    RELEASED_TEXT.write_text(known + "".join(f"{line}\n" for line in lines), encoding="utf-8")
+
+
 def main() -> None:
     """Record this version, unless it is not a release or already has a record."""
     if not is_release(__version__):
@@ -297,6 +311,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as temporary:  # A failure must not leave an incomplete record.
         record(Path(temporary))
         shutil.copytree(temporary, target, ignore=shutil.ignore_patterns("__pycache__"))
+    add_released_text()
     print(f"Recorded release {__version__} in {target.relative_to(ROOT)}.")
 
 
