@@ -298,7 +298,7 @@ world.trace
 # %% [markdown]
 # ## Experiment: reply before storing
 #
-# This handler calls `send` first, and writes to storage two seconds later. We kill the node between those two steps. Can Ada
+# This handler calls `send` first, and writes to storage two seconds later. We kill the node between the two. Can Ada
 # receive `Total(2)` for an addition that the restarted node has forgotten? Predict the result, and then run the cell as it is.
 
 
@@ -337,7 +337,7 @@ with Cluster(ReplyFirst, n=1) as world:
 # ## Practice: from a failing check to the bug
 #
 # So far, you knew which line was broken. In the later labs, `check` runs your code in many trials and reports a run that
-# goes wrong, and you have to find the line. This part is practice, so the point in its report does not count
+# goes wrong, and you have to find the line. This part is practice, so the point that it awards does not count
 # toward your grade.
 #
 # Noor's next node controls the museum's door. Guards send `Open` when they find a room ready, and each open room holds ten
@@ -371,34 +371,36 @@ class Door(Node):
 
 
 # %% [markdown]
-# ### Read the report
+# ### Read the card
 #
-# Run the check, which takes a few seconds, and find these three parts of its report:
-#
-# 1. **The broken rule**, marked "Violated", followed by how this run broke it, and a hint.
-# 2. **The debugger**, which shows the failing run, or counterexample. A *step* is one execution of a handler. The last
-#    step shows the symptom, but the cause is often much earlier, so the check suggests three *leads*: A, B and C. A lead
-#    is only a suspect, so ask of each one whether the node did the right thing in that state.
-# 3. **The folded sections** below the debugger, which include the list of steps and the line that replays the run.
+# Run the check, which takes a few seconds. Its result is a **card**, which shows one problem from one failing run. Such a
+# run is called a **counterexample**.
 
 # %%
 check("lab00", Door)
 
 # %% [markdown]
-# ### Use the debugger
+# Use the card to answer these questions:
 #
-# The debugger opens at lead A. Leads can be wrong, so practice working backward from the symptom as well:
-#
-# 1. Click **End**, and then step backward with the button to the left of **Play** until you reach the last step in which
-#    `n1` receives `Enter`. The highlighted lines ran in this step. The door admitted the visitor because one
-#    attribute was already wrong. Which one?
-# 2. Click its value. The debugger goes to the step that last changed it. Which line did *not* run there?
-# 3. Click the message under **Received**. The debugger goes to the moment when it was sent. Who sent it?
-# 4. Add `self.log(f"opening {request.room}")` as the first line of `open_room`. Run the cell with `Door`, and then
-#    the check. The debugger shows your notes, and the output of `print`, at each step.
+# 1. The headline says what went wrong. How many visitors were already inside?
+# 2. The picture shows the messages that matter. Which rooms were opened?
+# 3. **A place to look** shows your code as it handled one **event**, such as the arrival of a message. The marked line is
+#    only a suspect, or **lead**. Compare it with the values under **State**. Did the node do the right thing?
+# 4. Add `print("opening", request.room)` as the first line of `open_room`. Run the cell with `Door`, and then the check.
+#    What appears under **Printed**?
 #
 # This time, the failure appeared at once. `check` saves each counterexample and tries it first, so you keep seeing the same
 # run until your code passes it.
+#
+# ### Use the debugger
+#
+# A lead can be wrong, so practice working backward from the symptom too. Click **Debugger** on the card, which opens the same
+# run with all of its events. A second click closes it.
+#
+# 1. Click **End**, and then go back with the button to the left of **Play** until `n1` receives `Enter`. The highlighted
+#    lines ran for this event. The door admitted the visitor because one attribute was already wrong. Which one?
+# 2. Click its value. The debugger goes to the event that last changed it. Which line did *not* run there?
+# 3. Click the message under **Received**. The debugger goes to the moment when it was sent. Who sent it?
 #
 # ### Fix the bug, and replay the run
 #
@@ -416,7 +418,7 @@ check("lab00", Door, replay="last")
 check("lab00", Door)
 
 # %% [markdown]
-# Use the new report to find a better fix. Replay the run, and then repeat the whole check until the property holds. After
+# Use the new card to find a better fix. Replay the run, and then repeat the whole check until the property holds. After
 # that, `replay="last"` raises an error, because no failing run is left to repeat.
 #
 # <details><summary>Explanation</summary>
@@ -428,10 +430,13 @@ check("lab00", Door)
 # One run proves little, so always finish with the whole check.
 # </details>
 #
-# While a check is failing, you can also go through one step line by line. To try this, put the bug back and run the whole
-# check. Then run `check("lab00", Door, pdb=3)`, which replays the last failing run and stops at step 3 in `pdb`, Python's own
+# While a check is failing, you can also go through a handler line by line. To try this, put the bug back and run the whole
+# check. Then run `check("lab00", Door, pdb=3)`, which replays the last failing run and stops at event 3 in `pdb`, Python's own
 # debugger. Type `n` for the next line, `p self.capacity` to print a value, and `c` to continue. This works in Jupyter, but
 # not on the course's website.
+#
+# In the later labs, you write each task in small **steps**. The top of the card shows which of them work, and the rest explains
+# the first one that does not. Once they all work, the card shows the graded checks, which try harder runs like the ones here.
 
 # %% [markdown]
 # ## Reflection
@@ -465,7 +470,7 @@ check("lab00", Door)
 # - A crash erases a node's memory, but not its durable storage.
 # - A node runs one handler at a time, and its messages leave when the handler returns.
 # - The most dangerous bugs raise no error. Finding them takes injected faults and a check of the results.
-# - When a check fails, read the broken rule, examine the leads, and trace a wrong value back to the step that set it.
+# - When a check fails, read the card's headline and marked line, and trace a wrong value back to the event that set it.
 # - A replay tests a fix on one run. Only the whole check tries the others.
 #
 # ## The rules for attributes

@@ -126,7 +126,7 @@ from ds101.proxy import Proxy
 #
 # Write `encode`, which turns a message into a frame.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of encode -->
 #

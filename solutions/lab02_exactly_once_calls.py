@@ -280,7 +280,7 @@ from ds101.labs.lab02 import (
 # crashes. Use `request.client` to identify the client, and send your answer to `sender`. You can ignore incarnation
 # numbers in this task.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Server -->
 #

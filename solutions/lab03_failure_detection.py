@@ -128,7 +128,7 @@ from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingReq
 # suspects a peer that has been silent for `TIMEOUT` seconds, and trusts that peer again when its next heartbeat
 # arrives.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of FixedDetector -->
 #

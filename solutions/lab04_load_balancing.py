@@ -169,7 +169,7 @@ from ds101.labs.lab04 import (
 # This is the longest task, and the other three reuse most of it. The methods without `@on` are only a suggestion, but
 # they make the later tasks short.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Balancer -->
 #

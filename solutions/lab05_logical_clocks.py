@@ -137,7 +137,7 @@ from ds101.labs.lab05 import Post, Room, Stamped, backwards, loggers, post_lette
 # Write `LamportClock`. Each test node has its own instance and calls exactly one of the three methods for each event.
 # The method returns the event's timestamp as an `int`, and the timestamps must satisfy the clock condition.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of LamportClock -->
 #

@@ -174,7 +174,7 @@ from ds101.labs.lab06 import (
 # Write the `Store`, which holds a single string and refuses writes with a stale fencing token, even after a crash. It
 # knows nothing about leases or clocks and only compares tokens.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Store -->
 #

@@ -181,7 +181,7 @@ from ds101.labs.lab07 import (
 # Write `part_of(key, parts)`, which returns the key's partition as an integer from 0 to `parts - 1`. Every worker calls
 # it, so it must return the same result in every process.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of part_of -->
 #

@@ -179,7 +179,7 @@ from ds101.labs.lab08 import (
 # configuration, and never moves any data itself. Reply to every `Join`, `Leave` and `GetConfiguration` with the latest
 # `Configuration`. In configuration 0, `FIRST` is the only server.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Controller -->
 #

@@ -137,7 +137,7 @@ from ds101.labs.lab09 import Ack, Forward, Installed, Reply, Request, Server, Tr
 # have executed a later one from the same client. Keep executing a request separate from replying to it, because the
 # backup in Task 2 will need only the first.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Store -->
 #

@@ -157,7 +157,7 @@ from ds101.labs.lab10 import DEADLINE, PERIOD, Done, Get, Put, Read, Refused, Si
 # at once, so keep the state of each under its client's address. The four messages and the timer in the next two cells
 # are sufficient, and you add a handler for each of them.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of ConsistentStore -->
 #

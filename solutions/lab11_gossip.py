@@ -132,7 +132,7 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 # spreads it to all the others, even if many messages are lost. No node crashes in this task, but the next two tasks
 # inherit your `start` and `gossip` methods and do include crashes.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Rumor -->
 #

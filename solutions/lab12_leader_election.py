@@ -118,7 +118,7 @@ forgotten_vote()
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. |
 # | `self.set_timer(timer, after=seconds)` | Set a timer, replacing an equal one. If `after` is a pair `(low, high)`, the delay is drawn at random from that range. |
 # | `self.cancel_timer(timer)` | Cancel a timer. |
-# | `self.log(text)` | Add a note to the run's diagram, for debugging. |
+# | `self.log(text)` | Add a note for debugging. The card of a failing run shows it, like the output of `print`. |
 # | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | The range of election timeouts and the time between heartbeats, in seconds. The checks vary both, so do not hard-code them. |
 # | `self.FIRST_TERM` | The term of a node that has never stored one, which is 2. |
 # | `self.last_log_index`, `self.last_log_term` | The index and the term of the last entry in this node's log. |
@@ -181,7 +181,7 @@ from ds101.labs.lab12 import (
 # candidate whose log is at least as up to date as its own, and for no other, even if it crashes in between. Put the
 # rule for adopting a higher term in the method `see`, so that the handlers of all three tasks can call it.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Voter -->
 #

@@ -206,7 +206,7 @@ from ds101.labs.lab13 import (
 # commit index to `leader_commit`, but not beyond the index that it reports, and it never moves the commit index
 # backward. Advance the commit index in a method of its own, so that tasks 3 and 4 can override it.
 #
-# Write one step at a time, and run the check below after each. It shows which steps work and which one is next.
+# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
 # <!-- steps of Follower -->
 #
