@@ -49,5 +49,6 @@ def sketch(
     selection = Selection(relevant, circled, rejected, headline)
     if not selection.rows:
         return None
-    shows_time = trace.timed and bool(ABOUT_TIME.search(headline))
+    has_wait = any(row[0].kind in ("fire", "info") for row in selection.rows)
+    shows_time = trace.timed and (has_wait or bool(ABOUT_TIME.search(headline)))
     return ExchangeSketch(selection, trace.nodes, shows_time=shows_time).picture()

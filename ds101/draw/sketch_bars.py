@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import replace
 from math import inf
@@ -50,21 +51,26 @@ def bars_sketch(moments: dict[str, Moment], evidence: object, headline: str) -> 
     chosen += sorted(faults, key=lambda fault: fault.kind != "link")[-MAX_FAULTS:]
     omitted = {"call": len(set(earlier) - set(chosen)), "fault": len(set(faults) - set(chosen))}
     omission = ", ".join(counted(count, noun) for noun, count in omitted.items() if count)
-    return _paint(sorted(chosen, key=lambda moment: moment.position), culprit, omission)
+    return _paint(sorted(chosen, key=lambda moment: moment.departure), culprit, omission)
 
 
 def _call_of(operation: object, calls: Sequence[Moment]) -> Moment | None:
-    """Find an operation in the trace. If it was retried, this is the attempt that ended it."""
+    """Find an operation in the trace. If it was retried, extend its last attempt back to its first."""
     if not isinstance(operation, Operation):
         return None
     own = [call for call in calls if call.event.node == operation.client]
-    if operation.timed:
-        if operation.ended is None or operation.outcome != "ok":
-            return min(own, key=lambda call: abs(call.event.at - operation.began), default=None)
+    if operation.timed and own:
+        first = min(own, key=lambda call: abs(call.event.at - operation.began))
         ended = operation.ended
-        return min(own, key=lambda call: abs(call.outcome.event.at - ended) if call.outcome else inf, default=None)
-    same = [call for call in own[::-1] if call.event.detail == repr(operation.request)]
-    return max(same, key=lambda call: call.text.endswith(repr(operation.reply)), default=None)
+        if ended is None or operation.outcome != "ok":
+            return first
+        last = min(own, key=lambda call: abs(call.outcome.event.at - ended) if call.outcome else inf)
+        if first.event.detail == last.event.detail:
+            last.departure = min(first.position, last.position)
+        return last
+    # Without a clock, an operation begins at its rank among the invocations and the completions.
+    marks = sorted(moment.position for call in calls for moment in (call, call.outcome) if moment)
+    return min(own, key=lambda call: abs(bisect_left(marks, call.position) - operation.began), default=None)
 
 
 def _related(culprit: Moment, calls: Sequence[Moment], evidence: object, headline: str) -> list[Moment]:
@@ -75,7 +81,7 @@ def _related(culprit: Moment, calls: Sequence[Moment], evidence: object, headlin
     placed = [_call_of(operation, calls) for operation in [*neighbors, *order[::-1][:MAX_OPERATIONS]]]
     values = values_of(f"{headline} {culprit.text}")
     similar = sorted(calls, key=lambda call: len(values & values_of(call.text)), reverse=True)
-    updates = [call for call in similar if call.event.type != culprit.event.type]
+    updates = [call for call in similar if call.event.type != culprit.event.type and values & values_of(call.text)]
     ranked = [culprit, *placed[:3], *updates[:1], *(placed or similar)]
     return list(dict.fromkeys(filter(None, ranked)))[:MAX_OPERATIONS]
 
@@ -86,7 +92,7 @@ def _paint(bars: Sequence[Moment], culprit: Moment, omission: str) -> Picture:
     left = 10 + min(MAX_NAME_WIDTH, max(label_width(name) for name in ["time", *(bar.event.node for bar in bars)]))
     right = WIDTH - 4
     ends = {bar: bar.outcome.position for bar in bars if bar.outcome and bar.outcome.kind != "info"}
-    marks = sorted({*ends.values(), *(bar.position for bar in bars)})
+    marks = sorted({*ends.values(), *(bar.departure for bar in bars)})
     x = {position: left + (right - left) * index / (len(marks) - 0.8) for index, position in enumerate(marks)}
     gap = min(20, max(4, (HEIGHT - 40) / len(bars) - 25))
     y = 0.0
@@ -99,7 +105,7 @@ def _paint(bars: Sequence[Moment], culprit: Moment, omission: str) -> Picture:
         words.append(
             f"{bar.event.node} → {bar.callee}: {text}{verdict}" if is_call else f"{bar.event.node} {text}".strip()
         )
-        begin = x[bar.position]
+        begin = x[bar.departure]
         lines = call_lines(text, right - left - label_width(verdict)) if is_call else [text]
         lines[-1] += verdict
         for line in lines:

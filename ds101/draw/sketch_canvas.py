@@ -108,10 +108,12 @@ def message_lines(message: Moment, width: float, lines: int, terms: Collection[s
     forms = [message.text]
     if sum(isinstance(value, int) for value in body.values()) <= 2:  # More numbers would be unreadable without names.
         forms.append(without_names(message.text))
-    forms += [call_text(name, body, length) for length in (48, 24)]
-    for field in sorted(list(body)[::-1], key=lambda field: body[field] is False or field in terms)[:-1]:
+    forms += [call_text(name, body, length) for length in (48, 32)]
+    # The sort is stable, so the fields are removed from the end.
+    fields = sorted(body, key=lambda field: body[field] is not False and field not in terms)
+    for field in reversed(fields[1:]):
         del body[field]
-        forms.append(call_text(name, body, 24)[:-1] + ", …)")
+        forms += [call_text(name, body, length)[:-1] + ", …)" for length in (48, 32)]
     wrapped = [wrap(form, width, FONT, lines) for form in forms]
     return next((form for form in wrapped if form[-1].endswith(")")), wrapped[-1])
 
@@ -121,8 +123,9 @@ def call_lines(text: str, width: float) -> list[str]:
     for form in (text, without_names(text)):
         if label_width(form) <= width:
             return [form]
-    request, _, reply = without_names(text).rpartition(" → ")
-    return [request, fit(f"→ {reply}", width - _extra_width(reply, bold=True) - 2, FONT)]
+    parts = text.rpartition(" → ")[::2]
+    request, reply = (part if label_width(f"→ {part}") <= width else without_names(part) for part in parts)
+    return [request, fit(f"→ {reply}", width - _extra_width(f"→ {reply}", bold=True), FONT)]
 
 
 def _paint(color: str) -> str:

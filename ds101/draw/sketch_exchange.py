@@ -23,7 +23,7 @@ from ds101.draw.sketch_canvas import (
     message_lines,
     without_names,
 )
-from ds101.draw.sketch_moments import FAULTS, Moment
+from ds101.draw.sketch_moments import FAULTS, Moment, sides_of
 from ds101.draw.sketch_selection import Row, Selection, is_rejection, lanes_of
 from ds101.draw.text_format import fit, wrap
 from ds101.event import Event, by_number
@@ -59,7 +59,7 @@ class ExchangeSketch:
     def _ordered(self, lanes: Iterable[str]) -> list[str]:
         """Put the clients first, and keep each side of the last partition together."""
         clients = {each.root.event.node for each in self.shown if each.root.kind == "invoke"}
-        sides = {lane: side for each in self.shown for lane, side in _sides(each.event).items()}
+        sides = {lane: side for each in self.shown for lane, side in sides_of(each.event).items()}
         return sorted(lanes, key=lambda lane: (lane not in clients, sides.get(lane, -1), by_number(lane)))
 
     def picture(self) -> Picture:
@@ -135,21 +135,14 @@ class ExchangeSketch:
         tip = complex(self.x[receiver], tail.imag + self.slant)
         color = self._color([moment])
         width = 2 if self._is_bold(moment) else 1
-        # A message that left before its sender's later events runs alongside the lane from that point.
-        later = [
-            self.y[each.event.id]
-            for each in self.shown
-            if each.event.id in self.y
-            and each not in row
-            and moment.departure < each.position
-            and (each.lanes[-1:] == (sender,) or (each.lanes == moment.lanes and each.departure > moment.departure))
-        ]
-        if later or sender == receiver:
-            start = complex(tail.real, min(later) - 11) if later else tail
-            tail += 20 if sender == receiver else 7 if tip.real > tail.real else -7
-            self.canvas.stroke(
-                [start, complex(tail.real, start.imag + 2), tail], color, 1, layer="lanes" if later else "arrows"
-            )
+        if sender == receiver:
+            turn = tail + (24 if tail.real < WIDTH / 2 else -24)
+            self.canvas.stroke([tail, turn, turn + self.slant * 1j], color, width)
+            tail = turn + self.slant * 1j
+        elif (departure := self._early_departure(moment, row)) is not None:
+            start = complex(tail.real, departure)
+            tail += 7 if tip.real > tail.real else -7
+            self.canvas.stroke([start, complex(tail.real, departure + 2), tail], color, 1, layer="lanes")
         self.canvas.stroke([tail - 2j, tail + 2j], color, 3)
         partitions = [each.event for each in self.shown if each.kind == "partition" and each.event.id in self.y]
         walls = self._walls(partitions[-1]) if partitions and moment.event.is_partition_drop else []
@@ -163,6 +156,15 @@ class ExchangeSketch:
         else:
             self.canvas.arrow(tail, tip, color, width, "4 3" if moment.kind == "send" else "")
         self._place(moment, tip)
+
+    def _early_departure(self, message: Moment, row: Row) -> float | None:
+        """Return the height at which a message left, if it was overtaken or its sender has done more since."""
+        for earlier in self.selection.rows[: self.selection.rows.index(row)]:
+            for other in () if message.cause in earlier else earlier:
+                is_later = other.lanes[-1:] == message.lanes[:1] and other.position > message.departure
+                if is_later or (other.lanes == message.lanes and other.departure > message.departure):
+                    return self.y[other.event.id] - 11
+        return None
 
     def _place(self, moment: Moment, point: complex) -> None:
         self.y[moment.event.id] = point.imag
@@ -213,14 +215,16 @@ class ExchangeSketch:
             self.bottom += LINE_HEIGHT
         self.bottom += 1
         short = text if label_width(text) <= room or color == RED else without_names(text)
-        self._write(x, wrap(short, room, FONT, 2, "bold"), color, text, align)
+        self._write(
+            x, [short] if label_width(short) <= room else wrap(short, room, FONT, 2, "bold"), color, text, align
+        )
         self.bottom += NOTE_HEIGHT - LINE_HEIGHT - 1
         return f"{join_names(dict.fromkeys(moment.event.node for moment in row))}: {text}"
 
     def _lanes(self) -> None:
         """Draw the lanes, with a wall during a partition, and dots while a node is not running."""
         for lane, x in self.x.items():
-            name = fit(lane, self.name_width, FONT, "bold")
+            name = fit(lane[::-1], self.name_width, FONT, "bold")[::-1]  # Long names usually differ at the end.
             self.canvas.label(complex(x, FONT), name, GRAY, full=lane, align=0.5, bold=True)
             self.canvas.stroke([complex(x, TOP), complex(x, self.bottom)], "bar", 1.5, layer="lanes")
         for fault in fault_intervals(moment.event for moment in self.shown):
@@ -233,11 +237,6 @@ class ExchangeSketch:
                 self.canvas.stroke([complex(x, top), complex(x, bottom)], "card", 3, "4 2", "lanes")
 
     def _walls(self, fault: Event) -> list[float]:
-        sides = _sides(fault)
+        sides = sides_of(fault)
         neighbors = pairwise(lane for lane in self.x if lane in sides)
         return [self.x[right] - self.spacing / 2 for left, right in neighbors if sides[left] != sides[right]]
-
-
-def _sides(event: Event) -> dict[str, int]:
-    sides = event.body.get("sides", ()) if event.kind == "partition" else ()
-    return {lane: index for index, side in enumerate(sides) for lane in side}

@@ -10,7 +10,7 @@ from ds101.draw.sketch_moments import Moment
 MAX_CLAUSES = 4
 MIN_SCORE = 4  # The name of a node is not enough, but a type or a time is.
 CLAUSE_END = re.compile(r"\. |\n|,? (?:but|although|before|after|while|which|so) ")
-EXPECTATION = re.compile(r"(should|must|had to) .*|\([A-Z_]+ = .*")  # These describe nothing that happened.
+EXPECTATION = re.compile(r"\b(should|must|had to|had not?) .*|\([A-Z_]+ = .*")  # None of this happened.
 VALUE = re.compile(r"\b\w+=[\w.-]+|(?<!\w)'[^']*'")
 TIME = re.compile(r"\b(?:[Aa]t|since|from) (\d+\.(\d+)) s\b")
 
@@ -29,6 +29,7 @@ class Phrase:
     """A text that may describe a moment."""
 
     def __init__(self, text: str) -> None:
+        self._text = text
         self.words = words_of(text)
         self.values = values_of(text)
         self._stems = {word[:4].lower() for word in self.words}  # With these, "voted" finds a `Vote`.
@@ -42,6 +43,9 @@ class Phrase:
         is_on_time = any(f"{at:.{len(digits)}f}" == time for time, digits in self._times for at in (sent_at, event.at))
         score = len(self.words.intersection([*moment.lanes, moment.callee])) + 4 * is_on_time
         score += 2 * (event.type in self.words) + 2 * ((event.type or moment.note)[:4].lower() in self._stems)
+        if event.kind == "invoke":  # A headline quotes a call, or refers to it as in "request 30".
+            numbered = {f"{event.type.lower()}={word}" for word in words_of(event.detail)}
+            score += 4 * (event.detail in self._text or not self.values.isdisjoint(numbered))
         if self.values:
             score += 3 * len(self.values & values_of(moment.text))
         if score and self._details:
@@ -53,8 +57,11 @@ def mentioned(headline: str, latest: Sequence[Moment], preferred: Collection[Mom
     """Yield the best match for each clause that has one. A tie goes to a preferred moment, and then to a late one."""
     for clause in CLAUSE_END.split(headline)[:MAX_CLAUSES]:
         phrase = Phrase(EXPECTATION.sub("", clause))
-        best = max(
-            latest, key=lambda each: phrase.score(each) + (each in preferred) * 1.5 + (each.kind == "invoke") / 2
-        )
-        if phrase.score(best) >= MIN_SCORE:
-            yield best
+        scores = {each: score for each in latest if (score := phrase.score(each)) >= MIN_SCORE}
+        if not scores:
+            continue
+        best = max(scores, key=lambda each: (scores[each], each in preferred, each.kind == "invoke"))
+        yield best
+        # In "n2 voted for n1 and for n4", an equally good match accounts for the remaining node.
+        twins = [each for each in scores if scores[each] == scores[best] and each.event.type == best.event.type]
+        yield from [each for each in twins if phrase.words.intersection(each.lanes).difference(best.lanes)][:1]

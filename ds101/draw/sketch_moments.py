@@ -23,7 +23,7 @@ class Moment:
     Attributes:
         event: The event.
         position: The event's index in the trace.
-        departure: The index of a message's send.
+        departure: The index of a message's send, or of the first attempt of a call.
         note: The description, unless the event's type and fields provide it.
         callee: The node that a call went to.
         cause: The moment that sent this message, set this timer or raised this exception.
@@ -123,3 +123,9 @@ def _note(event: Event, healed_link: Event | None) -> str:
     if event.kind in ("ok", "error"):
         return event.detail.strip().rpartition("\n")[2]
     return describe_event(event, step)
+
+
+def sides_of(event: Event) -> dict[str, int]:
+    """Return the number of each node's side, if the event is a partition."""
+    sides = event.body.get("sides", ()) if event.kind == "partition" else ()
+    return {lane: index for index, side in enumerate(sides) for lane in side}

@@ -7,12 +7,14 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
 from ds101.draw.sketch_mentions import Phrase, mentioned, values_of, words_of
-from ds101.draw.sketch_moments import FAULTS, Moment
+from ds101.draw.sketch_moments import FAULTS, Moment, sides_of
 from ds101.event_pairs import fault_intervals
 
-ROOM = 7.0  # The height of a sketch, in arrows. The moments that the headline is about may exceed it.
+ROOM = 7.4  # The height of a sketch, in arrows. The moments that the headline is about may exceed it.
 NOTE_SIZE = 0.65  # The height of a row without an arrow.
-FEW_ROWS = 5
+LINE_SIZE = 0.35  # The height of a label's second line.
+LONG_LABEL = 70  # A label of more characters probably takes two lines.
+FEW_ROWS = 3
 MAX_LANES = 6
 MAX_CANDIDATES = 80
 MAX_FAULTS = 3
@@ -28,8 +30,8 @@ def _distinct(moments: Iterable[Moment], at_most: int) -> list[Moment]:
         if len(first) == at_most:
             break
         key = (moment.kind, moment.lanes, moment.text)
-        if first.setdefault(key, moment) is not moment and first[key].departure == moment.departure:
-            first[moment] = moment  # The network duplicated the message, which is worth seeing.
+        if first.setdefault(key, moment) is not moment and moment.cause and first[key].cause is moment.cause:
+            first[moment] = moment  # The handler or the network duplicated the message, which is worth seeing.
     return list(first.values())
 
 
@@ -55,21 +57,21 @@ class Selection:
         errors = [each for each in moments if each.kind == "error"][:1]
         known = [each for each in (*errors, wrong, focus) if each]
         inputs = [each for each in self._latest if each.kind == "invoke" or (each.is_message and not each.cause)]
-        preferred = {cause for each in known for cause in _causes(each)}
-        preferred |= {each for each in moments if focus and each.cause is focus}
-        subjects = [] if errors else list(mentioned(headline, self._latest, preferred))
-        if not (errors or wrong or subjects):
-            subjects = inputs[:1]  # A headline that names nothing is about the last request.
+        subjects = [] if errors else self._subjects(headline, inputs)
         anchor = known[0] if known else max(subjects or moments, key=lambda each: each.position)
         self._anchor = anchor.outcome or anchor
         self.chain = list(_causes(self._anchor))
         self._request = next((each for each in self.chain if each.kind == "invoke"), self._anchor.root)
         self._topic = Phrase(f"{headline} {self._request.text}")
-        sent = [each for each in moments if each.cause is self._request and each.is_message]
+        sent = [each for each in moments if each.cause is self._request and _is_with_client(each)]
         ends = [self._request, *sent[:1], self._request.outcome, self._anchor.root]
         self.essential = {each for each in (*known, *subjects, *ends, *self.chain[:2]) if each}
         requests = self._other_requests(inputs)
-        updates = [each for each in requests[:2] if values_of(headline) & values_of(each.text)]
+        updates = [
+            each
+            for each in requests[:2]
+            if each.event.type != self._request.event.type and values_of(headline) & values_of(each.text)
+        ]
         chosen = {*self.essential, *self._faults(), *updates}
         self.remark = None if errors or wrong else self._silence(headline)
         self.rows = self._rows(chosen)
@@ -89,11 +91,30 @@ class Selection:
 
     def lines_for(self, row: Row) -> int:
         """Return the number of lines that a row's label may take."""
-        return 2 if {self.focus, self.wrong, self._anchor}.intersection(row) or len(self.rows) <= FEW_ROWS else 1
+        if len(self.rows) <= FEW_ROWS:
+            return 4
+        return 2 if self.essential.intersection(row) or row[0].cause is None else 1
+
+    def _subjects(self, headline: str, inputs: Sequence[Moment]) -> list[Moment]:
+        """Return the moments that the headline is about."""
+        preferred = {cause for each in (self.wrong, self.focus) if each for cause in _causes(each)}
+        preferred |= {each for each in self._latest if self.focus and each.cause is self.focus}
+        subjects = list(mentioned(headline, self._latest, preferred))
+        if self.wrong or not inputs:
+            return subjects
+        if not subjects:  # A headline that names nothing is about the last request, or about the reply to it.
+            later = [each for each in self._latest if each.is_message and each.position > inputs[0].departure]
+            return [inputs[0], *[each for each in later if each.event.type in self.terms][:1]]
+        if ABOUT_SILENCE.search(headline):
+            unanswered = [each for each in inputs if each.outcome and each.outcome.kind == "info"]
+            subjects += sorted(unanswered, key=Phrase(headline).score, reverse=True)[:1]
+        return subjects
 
     def _silence(self, headline: str) -> tuple[str, str] | None:
         if self._request.kind == "invoke" and not self._request.outcome:
-            return self._request.event.node, "has no reply yet"
+            client = self._request.event.node
+            replies = (each for each in self._latest if each.root is self._request and each.lanes[1:] == (client,))
+            return None if any(replies) else (client, "has no reply yet")
         node = self._anchor.event.node
         if self._request.kind == "invoke" or self._anchor is not self.focus or not ABOUT_SILENCE.search(headline):
             return None
@@ -111,7 +132,9 @@ class Selection:
         by_type = {self._request.event.type: self._request}
         for request in ranked:
             by_type.setdefault(request.event.type, request)
-        return list(dict.fromkeys([*list(by_type.values())[1:3], *_distinct(ranked, 4)]))
+        different = [each for each in ranked if each.event.detail != self._request.event.detail]  # They are no retries.
+        candidates = [*list(by_type.values())[1:3], *different[:1], *_distinct(ranked, 4)]
+        return list(dict.fromkeys(candidates))
 
     def _faults(self) -> Iterator[Moment]:
         """Yield the faults that are closest to the failure, each with its end."""
@@ -123,17 +146,17 @@ class Selection:
         intervals.sort(
             key=lambda fault: (
                 faults[fault.begin.id] in self.essential
-                or fault.begin.node in self.terms
+                or not self.terms.isdisjoint([fault.begin.node, *sides_of(fault.begin)])
                 or (fault.begin.kind == "partition" and is_about_partition),
                 fault.begin.kind != "link",
                 fault.begin.at <= self._anchor.event.at <= fault.ended_at or fault.begin.node in self._anchor.lanes,
-                fault.begin.at <= self._anchor.event.at,
             )
         )
         chosen: list[Moment] = []
         for fault in intervals[::-1][:MAX_CANDIDATES]:
             ends = [faults[event.id] for event in (fault.begin, fault.end) if event]
-            if len(self._rows([*chosen, *ends])) <= MAX_FAULTS:
+            rows = self._rows([*chosen, *ends])
+            if len(rows) <= MAX_FAULTS and len(lanes_of(rows)) < MAX_LANES:
                 chosen += ends
         yield from chosen
 
@@ -147,6 +170,7 @@ class Selection:
         yield from _distinct((each for each in messages if each.cause is handler), 4)
         yield from (each for each in self.chain[:4] if each.lanes[:1] != each.lanes[1:])
         yield from _distinct((each for each in exchange if each.kind == "drop" or is_rejection(each)), 4)
+        yield from (each.cause for each in messages if each in self.essential and each.cause and each.cause.is_message)
         yield from requests[:2]
         yield from (each for each in self.chain[4:8] if each.lanes[:1] != each.lanes[1:])
         for request in requests:
@@ -159,6 +183,10 @@ class Selection:
         if all(map(_is_with_client, exchange)) or self._request.kind != "invoke":
             yield from _distinct(sorted(received, key=self._topic.score, reverse=True), 2)
         yield from _distinct(exchange, 16)
+        if len(self.rows) <= 2 and self._request.kind in ("start", "restart", "fire") and self._anchor.kind != "error":
+            # Nothing led to the failure, so show what the node was doing at the end.
+            activity = (each for each in self._latest if each.is_message or each.kind == "fire")
+            yield from _distinct((each for each in activity if handler.event.node in each.lanes), 4)
 
     def _rows(self, chosen: Collection[Moment]) -> list[Row]:
         """Put moments in order. A call takes one line, unless its request is drawn."""
@@ -181,7 +209,13 @@ def _row_for(moment: Moment, rows: Sequence[Row]) -> Row | None:
         if row == rows[-1] == [first] and any(fault.end for fault in fault_intervals([first.event, moment.event])):
             return row
         is_alike = (first.kind, first.text, first.event.detail) == (moment.kind, moment.text, moment.event.detail)
-        if is_alike and row[-1].kind == moment.kind != "invoke" and all(each.lanes != moment.lanes for each in row):
+        if (
+            is_alike
+            and first.lanes
+            and moment.lanes
+            and row[-1].kind == moment.kind != "invoke"
+            and all(each.lanes != moment.lanes for each in row)
+        ):
             if moment.is_message and first.cause is moment.cause and first.lanes[0] == moment.lanes[0]:
                 return row
             if row is rows[-1] and all(each.lanes[1:] == moment.lanes[1:] for each in row):
@@ -206,8 +240,8 @@ def _is_with_client(moment: Moment) -> bool:
 
 
 def _size(rows: Sequence[Row]) -> float:
-    arrows = sum(row[0].is_message for row in rows)
-    return arrows + NOTE_SIZE * (len(rows) - arrows)
+    long_labels = sum(len(row[0].text) > LONG_LABEL for row in rows)
+    return sum(1 if row[0].is_message else NOTE_SIZE for row in rows) + LINE_SIZE * long_labels
 
 
 def is_rejection(moment: Moment) -> bool:

@@ -83,13 +83,13 @@ def test_polling_and_heartbeats_hide_neither_an_update_nor_a_fault(run):
 
 
 def test_the_message_that_the_headline_names_is_found_among_many(run):
-    picture = run.sketch(focus=run.heartbeats(100), headline="n1 sent Beat(number=17) too early.")
+    picture = run.sketch(timed=False, focus=run.heartbeats(100), headline="n1 sent Beat(number=17) too early.")
     assert "n1 → n7: Beat(number=17)" in picture.text
 
 
 def test_a_span_ends_the_picture(run):
     run.heartbeats(100)
-    assert run.sketch(evidence=Span(0, 3)).text == ("n1: Tick fires", "n1 → n2: Beat(number=0)")
+    assert run.sketch(evidence=Span(0, 3)).text == ("1.000 s  n1: Tick fires", "3.000 s  n1 → n2: Beat(number=0)")
 
 
 @pytest.mark.parametrize(("timed", "last"), [(True, "3.000 s  c1: no reply in 3.00 s"), (False, "c1: no reply")])
@@ -103,27 +103,32 @@ def test_a_lost_broadcast_takes_one_row(run):
     fired = run.add("fire", "n1", type="Tick")
     for node in ("n2", "n3"):
         run.message("n1", node, "Beat", fired, "drop")
-    assert run.sketch(focus=fired).text == ("partition n1 | n2 n3", "n1: Tick fires", "n1 → n2, n3: Beat() lost (2)")
+    assert run.sketch(timed=False, focus=fired).text == (
+        "partition n1 | n2 n3",
+        "n1: Tick fires",
+        "n1 → n2, n3: Beat() lost (2)",
+    )
 
 
 def test_an_exception_is_drawn_with_its_message(run):
     run.add("error", "n1", run.message("n2", "n1", "Kept"), detail="KeyError: 'x'")
     run.heartbeats(30)
-    assert run.sketch().text[:2] == ("n2 → n1: Kept()", "n1: KeyError: 'x'")
+    assert run.sketch().text[:-1] == ("n2 → n1: Kept()", "n1: KeyError: 'x'")
 
 
 def test_a_shortened_rejection_keeps_its_verdict_and_has_a_tooltip(run):
-    fields = {f"long_field_{number}": number for number in range(12)}
+    fields = {f"long_field_{number}": number for number in range(16)}
     run.message("n1", "n2", "Reply", run.message("n2", "n1", "Append"), **fields, success=False)
     picture = run.sketch()
-    assert any("success=False, …)" in label for label in labels(picture))
-    assert "long_field_11=11, success=False)</title>" in picture.svg
+    assert "success=False, …)" in " ".join(labels(picture))
+    assert "long_field_15=15, success=False)</title>" in picture.svg
 
 
-def test_a_rejected_operation_is_drawn_as_a_bar_after_the_write(run):
+@pytest.mark.parametrize(("timed", "began", "ended"), [(True, 6.0, 11.0), (False, 2, 3)])
+def test_a_rejected_operation_is_drawn_as_a_bar_after_the_write(run, timed, began, ended):
     run.call("Write", "Done", key="x")
     run.call("Read", "Missing", key="x")
-    picture = run.sketch(evidence=Operation("c1", "n1", None, began=6.0, ended=11.0, outcome="ok"))
+    picture = run.sketch(timed, evidence=Operation("c1", "n1", None, began, ended, "ok", timed=timed))
     assert {"Write(key='x') → Done()", "Read(key='x') → Missing() ✗", "time"} <= labels(picture).keys()
 
 
@@ -132,3 +137,20 @@ def test_values_stay_text_and_the_sanitizer_removes_nothing(run):
     assert "Write(key='<b>&')" in labels(picture)
     before, after = (ET.fromstring(markup) for markup in (picture.svg, sanitize_html(picture.svg)))
     assert [(each.attrib, each.text) for each in after.iter()] == [(each.attrib, each.text) for each in before.iter()]
+
+
+def test_both_votes_of_a_double_vote_are_kept(run):
+    for candidate in ("n2", "n3"):
+        run.message("n1", candidate, "Vote", term=3)
+        run.heartbeats(20)
+    for number in range(10):
+        run.message("n1", "n4", "Vote", term=4 + number)
+    picture = run.sketch(timed=False, headline="n1 voted for n2 and for n3 in term 3.")
+    assert "n1 → n2, n3: Vote(term=3)" in picture.text
+
+
+def test_many_crashes_leave_room_for_the_names_of_the_lanes(run):
+    for number in range(1, 25):
+        run.add("crash", f"n{number}", detail="SIGKILL")
+    run.call("Read", None)
+    assert {"c1", "n1", "Not shown: 19 faults"} <= labels(run.sketch()).keys()
