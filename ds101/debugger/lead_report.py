@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from html import escape
 from itertools import groupby
-from operator import attrgetter, itemgetter
+from operator import attrgetter
 from textwrap import dedent
 from typing import NamedTuple
 
@@ -29,9 +29,7 @@ MAX_VALUE = 110  # The same for each side of a change.
 MAX_DETAILS = 8  # The number of changes, of messages and of lines of output that are shown for one step.
 MAX_NOTES = 100  # The same for the user's notes.
 MAX_SKIPPED = 7  # The number of lines that are shown of a stretch that did not run.
-MAX_SKIPPED_IN_SHORT = 2  # The same in the short form.
 MAX_SOURCE_LINES = 90
-LINE_WIDTH = 80  # In the short form, each of the later leads fits on a line of this width.
 MISSING = "–"
 ATTRIBUTE = re.compile(r"\bself\.(\w+)")
 RAN_STYLE = "background-color:rgba(250,204,21,.25)"
@@ -58,22 +56,6 @@ def leads_as_text(recording: Recording, leads: Sequence[Lead]) -> str:
         lines += [f"     {label + ':':9}{text}" for label, text in _details(recording, lead)]
         lines += ["", *(f"     {line}".rstrip() for line in _source(recording, lead.step))]
     return "\n".join(lines)
-
-
-def leads_as_short_text(recording: Recording, leads: Sequence[Lead]) -> str:
-    """Render the first lead with its details and its code, and each of the others on one line."""
-    first, *others = leads
-    details = groupby(_details(recording, first), itemgetter(0))
-    source = _source(recording, first.step, short=True)
-    return "\n".join(
-        [
-            f"{TITLE} (leads, not proof; > marks the lines that ran)",
-            f"  {heading_of(recording, first)}",
-            *(f"     {label + ':':9}{'; '.join(text for _, text in entries)}" for label, entries in details),
-            *(f"  {line}" for line in source if line.text),
-            *(truncate(f"  {heading_of(recording, lead)}", LINE_WIDTH) for lead in others),
-        ]
-    )
 
 
 def leads_as_html(recording: Recording, leads: Sequence[Lead]) -> str:
@@ -175,25 +157,19 @@ def _short(text: str) -> str:
     return truncate(plain(text[: 2 * MAX_TEXT]), MAX_TEXT)
 
 
-def _source(recording: Recording, step: Step, *, short: bool = False) -> list[SourceLine]:
+def _source(recording: Recording, step: Step) -> list[SourceLine]:
     lines: list[SourceLine] = []
-    # The short form names a file only if the code comes from several.
-    files = {function.file for function in step.functions}
-    file = files.pop() if short and len(files) == 1 else None
+    file = None
     for function in step.functions:
         label = recording.sources[function.file].label
         lines.append(SourceLine("" if function.file == file else f"# {plain(label)}"))
-        lines += _function_lines(recording, step, function, short)
+        lines += _function_lines(recording, step, function)
         file = function.file
     return lines if len(lines) <= MAX_SOURCE_LINES else [*lines[:MAX_SOURCE_LINES], SourceLine("…")]
 
 
-def _function_lines(recording: Recording, step: Step, function: Function, short: bool) -> Iterator[SourceLine]:
-    """Yield a function's lines, without its docstring and long stretches that did not run.
-
-    The short form also leaves out the decorators, and the lines that have only a comment.
-    """
-    max_skipped = MAX_SKIPPED_IN_SHORT if short else MAX_SKIPPED
+def _function_lines(recording: Recording, step: Step, function: Function) -> Iterator[SourceLine]:
+    """Yield a function's lines, without its docstring and long stretches that did not run."""
     source = recording.sources[function.file]
     ran = {line.number for line in step.lines if line.file == function.file}
     numbers = range(function.first, min(function.last, len(source.lines)) + 1)
@@ -204,14 +180,12 @@ def _function_lines(recording: Recording, step: Step, function: Function, short:
         for offset, (number, text) in enumerate(zip(numbers, code.split("\n"), strict=False), start=1)
         if offset not in docstring and text.strip()
     ]
-    if short:
-        lines = [line for line in lines if line.ran or not line.text.lstrip().startswith(("@", "#"))]
     for has_run, group in groupby(lines, attrgetter("ran")):
         stretch = list(group)
-        if has_run or len(stretch) <= max_skipped + 1:  # An ellipsis takes a line too.
+        if has_run or len(stretch) <= MAX_SKIPPED + 1:  # An ellipsis takes a line too.
             yield from stretch
         else:
-            yield from stretch[:max_skipped]
+            yield from stretch[:MAX_SKIPPED]
             yield SourceLine("…")
 
 

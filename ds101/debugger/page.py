@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ds101.checks.render import with_code
 from ds101.debugger.lead import Lead
-from ds101.debugger.lead_report import leads_as_html, leads_as_short_text, leads_as_text
+from ds101.debugger.lead_report import leads_as_html, leads_as_text
 from ds101.debugger.payload import Detail, Payload
 from ds101.debugger.pdb_entry import enter_pdb
 from ds101.debugger.recording import Recording
@@ -93,14 +93,9 @@ class Debugger:
         fragments = (_fragment(payload, detail, fallback) for detail in DETAILS)
         return next(filter(None, fragments), TOO_LARGE)
 
-    def leads_as_text(self, *, short: bool = False) -> str:
-        """Return the steps to look at first as plain text, or an empty string if there are none.
-
-        Args:
-            short: Whether to reduce each lead after the first to one line.
-        """
-        as_text = leads_as_short_text if short else leads_as_text
-        return as_text(self.recording, self.leads) if self.leads else ""
+    def leads_as_text(self) -> str:
+        """Return the steps to look at first as plain text, or an empty string if there are none."""
+        return leads_as_text(self.recording, self.leads) if self.leads else ""
 
     def leads_as_html(self) -> str:
         """Return the steps to look at first as HTML without scripts, or an empty string if there are none."""

@@ -89,7 +89,7 @@ def _expect(
     if isinstance(outcome, Raised) and (not is_error or outcome.kind == CrashKind.SLIP):
         example.fail("", outcome.crash)
     wanted = f"raised {expected.__name__}" if is_error else f"returned {value(expected)}"
-    example.require(outcome == Returned(expected), f"It should have {wanted}.")
+    example.require(outcome == Returned(expected), f"{call} should have {wanted}.")
 
 
 # Task 1
@@ -270,7 +270,7 @@ def _exchange(
     if result == Died(GAVE_UP):
         wanted = f"raised {expected.__name__}" if isinstance(expected, type) else f"returned {expected!r}"
         example.note(f"{call} was still running {GRACE:g} s after it should have ended")
-        example.fail(f"It should have {wanted}.")
+        example.fail(f"{call} should have {wanted}.")
     outcome, received, duration = result.value if isinstance(result, Returned) else (result, b"", 0.0)
     if not HELLO.startswith(received):
         example.fail(f"exchange sent bytes that begin with {format_bytes(received)}, instead of {format_bytes(HELLO)}.")

@@ -14,7 +14,7 @@ from ds101.labs.stages.investigation import DIFFERENT, TOO_LONG, TRACED
 from ds101.labs.stages.student_view import labels_for, recording_as_student_sees
 from ds101.trace import Trace
 
-MAX_SECONDS = 2.0  # Of CPU time. A typical step needs a few hundredths of a second.
+MAX_SECONDS = 1.5  # Of CPU time. A typical step needs a few hundredths of a second.
 
 
 def record_next_step(climb: Climb) -> tuple[Recording, str]:

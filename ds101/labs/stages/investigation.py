@@ -28,9 +28,9 @@ RECORDING_SHARE = 0.5  # The share of the time that recording a short run may ta
 SHORT_RUN_STEPS = 100  # A longer run gets more time in proportion, so that its length never costs it its leads.
 DISPLAY_COST = 2.0  # Displaying a run takes up to this many times as long as recording it.
 DISPLAY_SECONDS = 1.0  # If displaying it will take longer than this, the comparison runs get less time.
-REAL_PROCESSES = "this run used real processes, and cannot be repeated step by step"
-FLOOD = "this run has too much traffic to be recorded step by step"
-TOO_LONG = "the steps of this run are too slow to be recorded"
+REAL_PROCESSES = "this run used real processes, and cannot be repeated event by event"
+FLOOD = "this run has too much traffic to be recorded event by event"
+TOO_LONG = "the events of this run are too slow to be recorded"
 TRACED = "another debugger or a coverage tool is active"
 DIFFERENT = (
     "your code behaved differently when this run was repeated. "
@@ -82,7 +82,7 @@ def stop_in_replay(prop: Property, parts: Parts, line: str, step: int) -> None:
     """
     replay = parse_replay(prop, parts, line)
     if replay.line.runtime is Runtime.PROCESSES:
-        raise Mistake("This run used real processes, so it cannot be repeated step by step.")
+        raise Mistake("This run used real processes, so it cannot be repeated event by event.")
     with accepting_any_design():
         Debugger(record(lambda: replay.perform()[1])).pdb(step)
 

@@ -16,27 +16,25 @@ from ds101.event import base_name
 from ds101.labs.ladders.climb import Climb
 from ds101.labs.ladders.repetition import record_next_step
 from ds101.labs.reports.card.excerpts import (
-    MAX_LINES,
     definitions,
     function_at,
     listing,
     names_in,
     text_at,
     window,
-    with_others,
 )
-from ds101.labs.reports.card.focus import Focus, faulty_line, focus_of_leads, focus_of_step
+from ds101.labs.reports.card.focus import Focus, advice_of, faulty_line, focus_of_leads, focus_of_step
 from ds101.labs.reports.card.model import Evidence, Excerpt
+from ds101.labs.reports.card.relevance import lines_to_show, most_related
 from ds101.labs.specification import Parts
 from ds101.model.source_location import cell_of
-from ds101.text import plain, truncate
+from ds101.text import duration, plain, truncate
 from ds101.trace import Trace
 
 YOUR_CODE, LEAD = "Your code", "A place to look"
 MAX_PRINTED = 40  # lines
 MAX_VALUE = 2_000  # In characters. The debugger has the rest.
-MAX_PLAIN_LINES = 24  # Without a recording, no line can be singled out, and no state takes up room.
-ORIGIN_LINES = 6
+MAX_PLAIN_LINES = 14  # Without a recording, no line can be singled out, and no state takes up room.
 SHORT_EXCHANGE = 10  # lines
 MAX_SIMILAR = 6  # The number of consecutive lines that may differ only in their numbers.
 WAITING = re.compile(r"The nodes run for |.*\b(rounds|periods) pass\b")
@@ -62,7 +60,9 @@ def graded_evidence(result: CheckResult, debugger: Debugger | None, parts: Parts
     """
     try:
         if debugger is None or not debugger.recording.steps:
-            return replace(_unrecorded(result, parts or {}), debugger=debugger)
+            return replace(
+                _unrecorded(result, parts or {}, result.trace.whole if result.trace else None), debugger=debugger
+            )
         focus = focus_of_leads(debugger, result)
         others = [lead for lead in debugger.leads if focus is None or lead.step is not focus.step]
         headings = tuple(heading_of(debugger.recording, lead) for lead in others)
@@ -105,19 +105,21 @@ def _of_step(climb: Climb, result: CheckResult) -> Evidence:
     result = replace(result, printed=(printed or None) if result.to_do else printed)
     if result.trace is None or result.to_do:
         return _unrecorded(result, parts)
+    step = climb.ladder.steps[climb.next_index]
+    result = replace(result, hint=f"{step.title}. {step.description}")
     recording, note = record_next_step(climb)
     if not recording.steps:
-        evidence = _unrecorded(replace(result, trace=recording.trace), parts)
+        evidence = _unrecorded(result, parts, recording.trace)
         return replace(evidence, note=note, debugger=Debugger(recording, headline=result.headline))
-    focus = focus_of_step(recording, result, climb.ladder.steps[climb.next_index].description)
+    focus = focus_of_step(recording, result)
     places = (focus, *focus.origins) if focus else ()
     reasons = {place.step.number: (place.step, place.reason or "The card shows this event.") for place in places}
     leads = [Lead(label, *reason) for label, reason in zip("ABC", reasons.values(), strict=False)]
     return _recorded(result, Debugger(recording, leads, headline=result.headline), focus, parts)
 
 
-def _unrecorded(result: CheckResult, parts: Parts) -> Evidence:
-    evidence = replace(_pictured(result, result.trace, None), code=_static_code(result, parts))
+def _unrecorded(result: CheckResult, parts: Parts, trace: Trace | None = None) -> Evidence:
+    evidence = replace(_pictured(result, trace, None), code=_static_code(result, parts))
     return _with_output(evidence, result.printed)
 
 
@@ -127,9 +129,17 @@ def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, part
     evidence = _with_output(replace(_pictured(result, recording.trace, focus), debugger=debugger), printed)
     if focus is None or faulty_line(result) not in (None, focus.line):
         return replace(evidence, code=_static_code(result, parts))
-    places, step = (*focus.origins, focus), focus.step
-    lines = _lines_of(focus)
+    places, step = focus.places, focus.step
+    part = next(reversed(list(parts)), "")
+    lines = (
+        window(focus.line)
+        if faulty_line(result)
+        else lines_to_show(recording, focus, f"{result.headline} {advice_of(result)}", part)
+    )
     ran = {line for place in places for line in place.step.lines}
+    # In a function that these events did not call, a line counts as skipped only if the whole run skipped it.
+    elsewhere = {line for function in map(function_at, lines) if ran.isdisjoint(function) for line in function}
+    ran |= {line for each in recording.steps for line in each.lines if line in elsewhere}
     code = Excerpt(
         YOUR_CODE if focus.is_certain else LEAD,
         cell_of(lines[0].file),
@@ -137,19 +147,22 @@ def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, part
         _event_of(step),
         " ".join(place.reason for place in places if place.reason),
     )
+    moment = duration(step.event.at) if recording.trace.timed else "that event"
+    legend = " (before → after)" if step.attributes or step.storage else ""
     state = _state(recording, focus, names_in([focus.line, *lines, *step.lines]))
     return replace(
         evidence,
         code=code if text_at(focus.line) else None,
-        state_caption=f"of {step.event.node} at that event (before → after)",
+        state_caption=f"of {step.event.node} at {moment}{legend}",
         state=tuple((plain(name), plain(value)) for name, value in state),
     )
 
 
 def _pictured(result: CheckResult, trace: Trace | None, focus: Focus | None) -> Evidence:
     if trace is not None:
+        run = Trace(trace.events, trace.nodes, trace.cut, timed=trace.timed)  # `trace.whole` may have internal names.
         event, wrong = (focus.step.event.id, focus.wrong) if focus else ("", "")
-        if drawn := sketch(trace.whole, focus=event, wrong=wrong, evidence=result.evidence, headline=result.headline):
+        if drawn := sketch(run, focus=event, wrong=wrong, evidence=result.evidence, headline=result.headline):
             return Evidence(drawn.text, drawn.svg)
     picture = result.picture
     return Evidence((*result.steps, *picture.text), picture.svg) if picture else Evidence(tuple(result.steps))
@@ -160,19 +173,6 @@ def _with_output(evidence: Evidence, printed: Sequence[tuple[str, str]] | None) 
         return evidence
     shown = tuple((node, plain(line)) for node, line in printed[-MAX_PRINTED:])
     return replace(evidence, printed=shown, unprinted=len(printed) - len(shown))
-
-
-def _lines_of(focus: Focus) -> list[Line]:
-    """Choose the lines around the marked ones, and fill any room with the other functions that ran."""
-    places = (*focus.origins, focus)
-    size = (MAX_LINES, ORIGIN_LINES, ORIGIN_LINES - 2)[len(focus.origins)]
-    lines = [line for place in places for line in window(place.line, size)]
-    for place in places:
-        ran = place.step.lines
-        position = ran.index(place.line) if place.line in ran else 0
-        lines = with_others(lines, [*reversed(ran[:position]), *ran[position:]])
-    files = list(dict.fromkeys(line.file for line in lines))
-    return sorted(set(lines), key=lambda line: (files.index(line.file), line.number))
 
 
 def _event_of(step: Step) -> str:
@@ -194,7 +194,7 @@ def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator
         if earlier.event.node == step.event.node and earlier.number <= step.number:
             changes = {**earlier.attributes, **{f"storage[{key!r}]": each for key, each in earlier.storage.items()}}
             values |= {name: [old, new] if earlier is step else [new] for name, (old, new) in changes.items()}
-    has_restarted = any(place.step.event.kind == "restart" for place in (focus, *focus.origins))
+    has_restarted = any(place.step.event.kind == "restart" for place in focus.places)
     stored = [name for name in values if name.startswith("storage[")]
     uses_storage = "storage" in names or has_restarted
     for name in dict.fromkeys((*names, *step.attributes, *(stored if uses_storage else ()))):
@@ -205,8 +205,9 @@ def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator
 
 
 def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
-    """Show the line of an error, the stub to write, or else the function that the run called last."""
+    """Show the line of an error, the stub to write, or else the function that the failure is about."""
     functions = definitions(parts)
+    title = YOUR_CODE
     lines: list[Line] = []
     marked: list[Line] = []
     if result.to_do:
@@ -215,12 +216,17 @@ def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
         marked = [line for line in lines if text_at(line).lstrip().startswith("raise NotYet")]
     elif line := faulty_line(result):
         lines, marked = window(line), [line]
-    elif parts and result.trace is None:
+    elif result.trace is not None:
+        title = LEAD
+        lines = most_related(functions.values(), " ".join((result.headline, *result.steps[-1:], advice_of(result))))
+    elif parts:
         calls = re.findall(r"(\w+)\(", " ".join((*result.steps, result.headline)))
         own = definitions(dict([list(parts.items())[-1]]))
         known = [*own.items(), *functions.items()]
         called = [line for call in reversed(calls) for name, line in known if name.rpartition(".")[2] == call]
-        lines = with_others([], [*called[:1], *own.values()], MAX_PLAIN_LINES)
+        for definition in dict.fromkeys((*called[:1], *own.values())):
+            function = function_at(definition)
+            lines += function if not lines or len(lines) + len(function) <= MAX_PLAIN_LINES else []
     if not any(map(text_at, lines)):
         return None
-    return Excerpt(YOUR_CODE, cell_of(lines[0].file), tuple(listing(lines, marked)))
+    return Excerpt(title, cell_of(lines[0].file), tuple(listing(lines, marked)))

@@ -7,6 +7,7 @@ import linecache
 import re
 import warnings
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from functools import lru_cache
 from textwrap import dedent
 
@@ -18,7 +19,6 @@ from ds101.model.student_state import is_own_code
 from ds101.text import plain
 
 MAX_LINES = 9
-MIN_LINES = 3  # Fewer lines of a longer function say nothing.
 
 
 def text_at(line: Line) -> str:
@@ -28,11 +28,9 @@ def text_at(line: Line) -> str:
 
 def function_at(line: Line, *, with_docstring: bool = False) -> list[Line]:
     """Return the lines of code of the function that contains a line, or else that line and its neighbors."""
-    numbers = set(range(line.number - 1, line.number + MIN_LINES))
-    for function in _statements(line.file):
-        if not isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
-            continue
-        if any(line.number in _extent(node) for node in (function, *function.decorator_list)):
+    numbers = set(range(line.number - 1, line.number + 3))
+    for function in reversed(_enclosing(line)):
+        if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             has_docstring = not with_docstring and ast.get_docstring(function) is not None
             docstring = _extent(function.body[0]) if has_docstring else ()
             numbers = set(_extent(function)).difference(docstring)
@@ -44,23 +42,20 @@ def function_at(line: Line, *, with_docstring: bool = False) -> list[Line]:
 def window(line: Line, size: int = MAX_LINES) -> list[Line]:
     """Return a line with its `def`, the conditions that enclose it and its neighbors, most of which precede it."""
     lines = sorted({line, *function_at(line)})
-    enclosing = {statement.lineno for statement in _statements(line.file) if line.number in _extent(statement)}
+    enclosing = {statement.lineno for statement in _enclosing(line)}
 
     def distance(other: Line) -> float:
         offset = lines.index(other) - lines.index(line)
-        return 0 if other == line or other.number in enclosing else max(-offset, 1.5 * offset)
+        if other in (line, lines[0]):
+            return -1
+        return 0 if other.number in enclosing else max(-offset, 1.5 * offset)
 
-    return sorted(sorted(reversed(lines), key=distance)[:size])
+    return sorted(sorted(lines[::-1], key=distance)[:size])  # Of the conditions, the inner ones come first.
 
 
-def with_others(lines: Sequence[Line], others: Sequence[Line], size: int = MAX_LINES) -> list[Line]:
-    """Fill the room that an excerpt leaves with windows around lines of other functions."""
-    chosen = list(lines)
-    for other in others:
-        function, room = function_at(other), size - len(chosen)
-        if room >= min(MIN_LINES, len(function)) and set(function).isdisjoint(chosen):
-            chosen += window(other, room)
-    return chosen
+def class_at(line: Line) -> str:
+    """Return the name of the class that contains a line, or an empty string."""
+    return next((node.name for node in _enclosing(line) if isinstance(node, ast.ClassDef)), "")
 
 
 def listing(lines: Sequence[Line], marked: Collection[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
@@ -69,9 +64,10 @@ def listing(lines: Sequence[Line], marked: Collection[Line] = (), ran: Collectio
     for previous, line, text in zip([*lines[:1], *lines], lines, texts, strict=False):
         if previous.file != line.file:
             yield CodeLine(None, f"… {cell_of(line.file)}")
-        elif any(previous < other < line for other in function_at(line)) and previous in function_at(line):
-            yield CodeLine(None, "…")
         yield CodeLine(line.number, text, line in marked, bool(ran) and _was_skipped(line, ran))
+        following = [other for other in function_at(line) if other > line]
+        if following and following[0] not in lines:
+            yield CodeLine(None, "…")
 
 
 def definitions(parts: Parts) -> dict[str, Line]:
@@ -95,24 +91,28 @@ def names_in(lines: Sequence[Line]) -> list[str]:
 
 def _was_skipped(line: Line, ran: Collection[Line]) -> bool:
     """Judge a line by its innermost statement, because Python never reports a `def` or a closing bracket as run."""
-    extents = [extent for extent in map(_extent, _statements(line.file)) if line.number in extent]
-    return bool(extents) and not any(Line(line.file, number) in ran for number in min(extents, key=len))
+    numbers = [number for statement in _enclosing(line)[-1:] for number in _extent(statement)]
+    return bool(numbers) and not any(Line(line.file, number) in ran for number in numbers)
 
 
-def _extent(node: ast.stmt | ast.expr) -> range:
+def _extent(node: ast.stmt) -> range:
     return range(node.lineno, (node.end_lineno or node.lineno) + 1)
 
 
-def _statements(file: str) -> list[ast.stmt]:
-    return _parsed("".join(linecache.getlines(file)))
+def _enclosing(line: Line) -> list[ast.stmt]:
+    """Return the statements that contain a line, the outermost first."""
+    return _statements_by_line("".join(linecache.getlines(line.file))).get(line.number, [])
 
 
 @lru_cache(maxsize=16)
-def _parsed(source: str) -> list[ast.stmt]:
-    """Return all statements, the outer ones first."""
+def _statements_by_line(source: str) -> dict[int, list[ast.stmt]]:
+    statements: dict[int, list[ast.stmt]] = {}
     without_magics = re.sub(r"(?m)^[%!]", "#", source)
-    try:
-        with warnings.catch_warnings(action="ignore"):  # The student saw any warning when the cell ran.
-            return [node for node in ast.walk(ast.parse(without_magics)) if isinstance(node, ast.stmt)]
-    except (SyntaxError, ValueError):
-        return []
+    # The student saw any warning when the cell ran.
+    with suppress(SyntaxError, ValueError), warnings.catch_warnings(action="ignore"):
+        for node in ast.walk(ast.parse(without_magics)):
+            if isinstance(node, ast.stmt):
+                first = min(each.lineno for each in (node, *getattr(node, "decorator_list", ())))
+                for number in range(first, _extent(node).stop):
+                    statements.setdefault(number, []).append(node)
+    return statements

@@ -12,12 +12,15 @@ from typing import NamedTuple
 from ds101.checks.result import CheckResult
 from ds101.checks.wrong_reply import rejected_reply
 from ds101.debugger import Debugger, Recording, Step
+from ds101.debugger.analysis import EARLIER, LAST, LATEST
 from ds101.debugger.line_tracer import Line
 from ds101.errors import Crash
 from ds101.event import Event
 from ds101.labs.reports.card.excerpts import function_at, names_in, text_at
 
-WRITE = r"(\[.*\])*(\.\w+)?\s*([-+|&]?=(?!=)|[:,][^(]* = |\.(add|append|extend|update|pop|remove|discard|setdefault|clear)\()"
+MUTATORS = "add|append|extend|update|pop|remove|discard|setdefault|clear"
+# What follows the name of an attribute that is assigned or modified, possibly through an index or in a tuple.
+WRITE = rf"(\[.*\])*(\.\w+)?\s*([-+|&]?=(?!=)|[:,][^(]* = |\.({MUTATORS})\()"
 OUTPUT = re.compile(r"\s*(print|self\.log|logg\w+\.\w+)\(")
 
 
@@ -40,15 +43,27 @@ class Focus(NamedTuple):
     wrong: str = ""
     origins: tuple[Focus, ...] = ()
 
+    @property
+    def places(self) -> tuple[Focus, ...]:
+        """The origins and this focus, in the order in which they happened."""
+        return (*self.origins, self)
 
-def focus_of_step(recording: Recording, result: CheckResult, description: str) -> Focus | None:
+
+def advice_of(result: CheckResult) -> str:
+    """Return the rule that a failure broke, and its hint."""
+    return f"{result.first_line} {result.hint}"
+
+
+def focus_of_step(recording: Recording, result: CheckResult) -> Focus | None:
     """Choose the focus for a failing step of a ladder, or return None if no handler of the student's ran."""
     steps = [step for step in recording.steps if step.lines]
     if not steps:
         return None
     if focus := _error(recording, result):
         return focus
-    focus = _last_request(recording, result) or _most_relevant(steps, result, description)
+    focus = _last_request(recording, result) or _most_relevant(
+        steps, result.headline, " ".join(result.steps[-2:]), description
+    )
     return _with_origins(steps, focus)
 
 
@@ -58,11 +73,19 @@ def focus_of_leads(debugger: Debugger, result: CheckResult) -> Focus | None:
     if (focus := _error(recording, result)) or not debugger.leads:
         return focus
     lead = debugger.leads[0]
+    steps = [step for step in recording.steps if step.lines]
     reply = rejected_reply(recording.trace, result.evidence)
+    if lead.reason in (LATEST, LAST, EARLIER):  # Nothing speaks for this lead, which may be any heartbeat.
+        until = max(each.step.number for each in debugger.leads)
+        focus = _sender(recording, reply.id, is_wrong=True) if reply else None
+        focus = focus or _most_relevant(
+            [step for step in steps if step.number <= until], result.headline, result.first_line, result.hint
+        )
+        return _with_origins(steps, focus)
     named = (send.line for send in lead.step.sends if send.event == reply or send.event.type in _words(result.headline))
     line = next(named, None) or _key_line(lead.step, _words(lead.reason) & _changed(lead.step))
     focus = Focus(lead.step, line, lead.reason, wrong=reply.id if reply else "")
-    return _with_origins([step for step in recording.steps if step.lines], focus)
+    return _with_origins(steps, focus)
 
 
 def _error(recording: Recording, result: CheckResult) -> Focus | None:
@@ -93,11 +116,15 @@ def _sender(recording: Recording, send_id: str, *, is_wrong: bool) -> Focus | No
 
 def _last_request(recording: Recording, result: CheckResult) -> Focus | None:
     """Follow the request with which the exchange ends to its reply, or to the handler at which it got stuck."""
-    trace, last_line = recording.trace, "".join(result.steps[-1:])
+    trace = recording.trace
     calls = {event.id: event.detail for event in trace if event.kind == "invoke"}
+    # The headline may quote an earlier request.
+    cited = [text for text in calls.values() if text in result.headline]
+    lines = [line for line in result.steps if any(text in line for text in cited)] or result.steps
+    last_line = "".join(lines[-1:])
     sends = [event for event in trace if event.kind == "send"]
     scripted = [send for send in sends if (not send.cause or send.cause in calls) and send.type in _words(last_line)]
-    quoted = [send for send in scripted if calls.get(send.cause or "", "") in last_line]
+    quoted = [send for send in scripted if send.dst in last_line and calls.get(send.cause or "", "") in last_line]
     if not scripted:
         return None
     request = (quoted or scripted)[-1]
@@ -113,9 +140,12 @@ def _last_request(recording: Recording, result: CheckResult) -> Focus | None:
     chain = _novel(step for step in recording.steps if step.lines and step.event.id in effects)
     if not chain:
         return None
-    step = chain[-1] if is_call else chain[0]
-    reason = f"The `{request.type}` got no further than this handler." if is_call and not replies else ""
-    return Focus(step, _last_line(step), reason)
+    is_unanswered = "no reply" in last_line or (not replies and "should have sent" in result.headline)
+    step = chain[-1] if is_unanswered else chain[0]
+    reason = f"The `{request.type}` led to line {_last_line(step).number}, but to no reply." if is_unanswered else ""
+    # The first handler may have failed to set a timer.
+    origins = () if step.lines == chain[0].lines else (Focus(chain[0], _last_line(chain[0])),)
+    return Focus(step, _last_line(step), reason, origins=origins)
 
 
 def _effects(events: Iterable[Event], cause: Event) -> set[str]:
@@ -134,20 +164,19 @@ def _novel(steps: Iterable[Step]) -> list[Step]:
     return list(first.values())
 
 
-def _most_relevant(steps: Sequence[Step], result: CheckResult, description: str) -> Focus:
-    """Choose the latest execution among those that the headline and the step's description say most about."""
-    headline, recent = _words(result.headline), _words(" ".join(result.steps[-2:]))
-    described = _words(" ".join(re.findall("`(.*?)`", description)))
+def _most_relevant(steps: Sequence[Step], headline: str, *context: str) -> Focus:
+    """Choose the latest execution among those whose messages and timers these texts mention most."""
+    texts = [_words(text.lower()) for text in (headline, *context)]
+    nodes = [word for word in re.findall(r"\w+", headline) if any(step.event.node == word for step in steps)]
 
     def relevance(step: Step) -> tuple[int, bool, int]:
-        sent = {send.event.type for send in step.sends}
-        code = _words(" ".join(text_at(line) for line in function_at(step.lines[0]))) - {"self"}
-        score = sum(step.event.type in words for words in (headline, recent, described))
-        score += bool(sent & headline) + bool(code & described)
-        return score, step.event.node in headline, step.number
+        sent = {send.event.type.lower() for send in step.sends}
+        trigger = step.event.type.lower() or step.event.kind
+        mentions = sum((trigger in words) + bool(sent & words) for words in texts)
+        return mentions, step.event.node in nodes[:1], step.number
 
     step = max(_novel(steps), key=relevance)
-    named = (send.line for send in step.sends if send.event.type in headline)
+    named = (send.line for words in texts for send in step.sends if send.event.type.lower() in words)
     return Focus(step, next(named, None) or _key_line(step))
 
 
@@ -161,16 +190,18 @@ def _with_origins(steps: Sequence[Step], focus: Focus) -> Focus:
             loss = Focus(restart, _key_line(restart, lost[:1]), f"The restart of {node} changed `{lost[0]}`.")
             writes = _last_write([step for step in earlier if step.number < restart.number], lost[:1])
             return focus._replace(origins=(*writes, loss))
-    if _changed(focus.step):
+    if focus.origins or _changed(focus.step):
         return focus
     return focus._replace(origins=_last_write(earlier, used))
 
 
 def _last_write(steps: Sequence[Step], names: Sequence[str]) -> tuple[Focus, ...]:
     for step in reversed(steps):
-        if written := [name for name in names if name in _changed(step)]:
-            event = f"`{step.event.type}`" if step.trigger else f"The {step.event.kind}"
-            return (Focus(step, _key_line(step, written), f"{event} last wrote `{written[0]}`."),)
+        if written := [name for name in names if name in _changed(step) and name in names_in(step.lines)]:
+            event = f"`{step.event.type}`" if step.trigger else "`start`"
+            line = _key_line(step, written)
+            name = next(name for name in names_in([line]) if name in written)
+            return (Focus(step, line, f"Line {line.number} last wrote `{name}`, on {event}."),)
     return ()
 
 
