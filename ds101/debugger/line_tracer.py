@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, cast
 
 from ds101.model.node import Node
 from ds101.model.student_state import is_own_code
-from ds101.world.effects import Logged, OutgoingMessage
+from ds101.world.effects import OutgoingMessage
 from ds101.world.handler_run import NodeContext
 from ds101.world.step_observer import HandlerCall
 
@@ -84,19 +85,14 @@ class LineTracer:
         if not is_own_frame(frame):
             if frame.f_code is Node.log.__code__ and frame.f_back is not None and is_own_frame(frame.f_back):
                 self.has_notes = True
-                return self._on_log
+                with suppress(Exception):  # If the object has a broken `__str__`, then `log` itself reports that.
+                    self._on_note(str(frame.f_locals["text"]))
             return None
         code = frame.f_code
         self._note_sends()
         self.functions[code] = None
         self._stack.append(Line(code.co_filename, frame.f_lineno))
         return self._on_line
-
-    def _on_log(self, _frame: FrameType, event: str, _argument: Any) -> Any:
-        effects = self._context.effects
-        if event == "return" and effects and isinstance(effects[-1], Logged):
-            self._on_note(effects[-1].text)
-        return self._on_log
 
     def _on_line(self, frame: FrameType, event: str, _argument: Any) -> Any:
         if len(self._context.effects) > self._effects_seen:

@@ -50,7 +50,7 @@ def window(line: Line, size: int = MAX_LINES) -> list[Line]:
             return -1
         return 0 if other.number in enclosing else max(-offset, 1.5 * offset)
 
-    return sorted(sorted(lines[::-1], key=distance)[:size])  # Of the conditions, the inner ones come first.
+    return sorted(sorted(lines, key=lambda other: (distance(other), -other.number))[:size])
 
 
 def class_at(line: Line) -> str:

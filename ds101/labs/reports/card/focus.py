@@ -14,7 +14,7 @@ from ds101.checks.wrong_reply import rejected_reply
 from ds101.debugger import Debugger, Recording, Step
 from ds101.debugger.analysis import EARLIER, LAST, LATEST
 from ds101.debugger.line_tracer import Line
-from ds101.errors import Crash
+from ds101.errors import Crash, CrashKind
 from ds101.event import Event
 from ds101.labs.reports.card.excerpts import function_at, names_in, text_at
 
@@ -62,7 +62,7 @@ def focus_of_step(recording: Recording, result: CheckResult) -> Focus | None:
     if focus := _error(recording, result):
         return focus
     focus = _last_request(recording, result) or _most_relevant(
-        steps, result.headline, " ".join(result.steps[-2:]), description
+        steps, result.headline, " ".join(result.steps[-2:]), result.hint
     )
     return _with_origins(steps, focus)
 
@@ -101,7 +101,10 @@ def _error(recording: Recording, result: CheckResult) -> Focus | None:
 
 def faulty_line(result: CheckResult) -> Line | None:
     """Return the line of a diagnosed mistake or of an exception."""
-    location = result.location or (result.evidence.location if isinstance(result.evidence, Crash) else None)
+    crash = result.evidence if isinstance(result.evidence, Crash) else None
+    location = result.location or (crash.location if crash else None)
+    if crash and crash.kind is CrashKind.NO_HANDLER and location and location[2] == "<module>":
+        return None  # The line that sent the message says more than the first line of the class.
     return Line(*location[:2]) if location else None
 
 
@@ -192,7 +195,8 @@ def _with_origins(steps: Sequence[Step], focus: Focus) -> Focus:
             return focus._replace(origins=(*writes, loss))
     if focus.origins or _changed(focus.step):
         return focus
-    return focus._replace(origins=_last_write(earlier, used))
+    # An initial value is rarely what went wrong.
+    return focus._replace(origins=_last_write([step for step in earlier if step.event.kind != "start"], used))
 
 
 def _last_write(steps: Sequence[Step], names: Sequence[str]) -> tuple[Focus, ...]:
