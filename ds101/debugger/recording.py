@@ -90,7 +90,7 @@ class Step:
 
 
 def _cannot_repeat() -> Trace:
-    raise Mistake("This run cannot be repeated step by step.")
+    raise Mistake("This run cannot be repeated event by event.")
 
 
 @dataclass(frozen=True)
