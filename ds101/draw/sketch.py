@@ -26,7 +26,7 @@ def sketch(
         wrong: The ID of the send that a check rejected.
         evidence: The check's evidence. An `Operation` or a `FirstViolation` is drawn as bars, and a `Span` says where
             the picture ends. The last two belong to higher layers, so they are recognized by their attributes.
-        headline: The sentence that describes the failure. Its nodes, types, values and times decide what is shown.
+        headline: The description of the failure. Its nodes, types, values and times decide what is shown.
 
     Returns:
         The picture and the same selection in words, or None if nothing happened in the run.

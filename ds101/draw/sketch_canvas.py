@@ -41,7 +41,7 @@ class SketchCanvas(svg.SvgCanvas):
         self.add("arrows", f'<polygon points="{_listed(corners)}" style="fill:{_paint(color)}"/>')
 
     def cross(self, center: complex, color: str) -> None:
-        """Draw the mark of a crash or of a lost message."""
+        """Draw the symbol of a crash or of a lost message."""
         for corner in (4 + 4j, 4 - 4j):
             self.stroke([center - corner, center + corner], color, 2, layer="marks")
 
@@ -108,6 +108,8 @@ def message_lines(message: Moment, width: float, lines: int, terms: Collection[s
     forms = [message.text]
     if sum(isinstance(value, int) for value in body.values()) <= 2:  # More numbers would be unreadable without names.
         forms.append(without_names(message.text))
+    if lines <= 2 and text_width(forms[-1], FONT) <= width:
+        lines = 1  # In a crowded sketch, the names of the fields are not worth a second line.
     forms += [call_text(name, body, length) for length in (48, 32)]
     # The sort is stable, so the fields are removed from the end.
     fields = sorted(body, key=lambda field: body[field] is not False and field not in terms)

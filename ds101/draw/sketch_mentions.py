@@ -62,6 +62,10 @@ def mentioned(headline: str, latest: Sequence[Moment], preferred: Collection[Mom
             continue
         best = max(scores, key=lambda each: (scores[each], each in preferred, each.kind == "invoke"))
         yield best
+        other_types = phrase.words - {best.event.type, *words_of(best.text)}
+        yield from sorted((each for each in scores if each.event.type in other_types), key=lambda each: -scores[each])[
+            :1
+        ]
         # In "n2 voted for n1 and for n4", an equally good match accounts for the remaining node.
         twins = [each for each in scores if scores[each] == scores[best] and each.event.type == best.event.type]
-        yield from [each for each in twins if phrase.words.intersection(each.lanes).difference(best.lanes)][:1]
+        yield from [each for each in twins if phrase.words.intersection(each.lanes) - {*best.lanes, best.callee}][:1]

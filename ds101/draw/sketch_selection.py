@@ -65,12 +65,13 @@ class Selection:
         self._topic = Phrase(f"{headline} {self._request.text}")
         sent = [each for each in moments if each.cause is self._request and _is_with_client(each)]
         ends = [self._request, *sent[:1], self._request.outcome, self._anchor.root]
+        ends += [each for each in moments if each.cause is self._anchor and each.is_message][:1]
         self.essential = {each for each in (*known, *subjects, *ends, *self.chain[:2]) if each}
         requests = self._other_requests(inputs)
         updates = [
             each
             for each in requests[:2]
-            if each.event.type != self._request.event.type and values_of(headline) & values_of(each.text)
+            if each.text != self._request.text and values_of(headline) & values_of(each.text)
         ]
         chosen = {*self.essential, *self._faults(), *updates}
         self.remark = None if errors or wrong else self._silence(headline)
@@ -150,6 +151,7 @@ class Selection:
                 or (fault.begin.kind == "partition" and is_about_partition),
                 fault.begin.kind != "link",
                 fault.begin.at <= self._anchor.event.at <= fault.ended_at or fault.begin.node in self._anchor.lanes,
+                fault.begin.node in (*self._anchor.lanes, self._request.callee),
             )
         )
         chosen: list[Moment] = []
@@ -187,6 +189,9 @@ class Selection:
             # Nothing led to the failure, so show what the node was doing at the end.
             activity = (each for each in self._latest if each.is_message or each.kind == "fire")
             yield from _distinct((each for each in activity if handler.event.node in each.lanes), 4)
+        # A part of a broadcast would look as if the node had skipped some of its peers.
+        drawn = {(row[0].cause, row[0].event.type) for row in self.rows if row[0].cause}
+        yield from (each for each in messages if (each.cause, each.event.type) in drawn)
 
     def _rows(self, chosen: Collection[Moment]) -> list[Row]:
         """Put moments in order. A call takes one line, unless its request is drawn."""

@@ -146,7 +146,7 @@ def test_both_votes_of_a_double_vote_are_kept(run):
     for number in range(10):
         run.message("n1", "n4", "Vote", term=4 + number)
     picture = run.sketch(timed=False, headline="n1 voted for n2 and for n3 in term 3.")
-    assert "n1 → n2, n3: Vote(term=3)" in picture.text
+    assert {"n1 → n2: Vote(term=3)", "n1 → n3: Vote(term=3)"} <= set(picture.text)
 
 
 def test_many_crashes_leave_room_for_the_names_of_the_lanes(run):
