@@ -122,19 +122,21 @@ class ReportContent(Results):
         """The notes that accompany the verdicts, without duplicates."""
         return tuple(remark.marked_up for remark in self.remarks())
 
-    def remarks(self, *, with_common_cause: bool = True) -> list[Remark]:
-        """Return the notes. A card leaves out the common cause, which does not change what to do next."""
+    def remarks(self, *, for_card: bool = False) -> list[Remark]:
+        """Return the notes. A card leaves out those that do not change what to do next."""
         shown = self.ruled_out.get(self.explained.title) if self.explained and not self.climb_in_progress else None
         remarks = [Remark(rule.statement) for rule in self.ruled_out.values() if rule != shown]
         remarks += [Remark(finding.note) for finding in self.findings.values()]
         if self.outcome not in (None, ReplayOutcome.STILL_BROKEN):
             remarks.append(Remark("One run proves little. Run the whole check", self.calls(self.asked[0]).check()))
         else:
-            if with_common_cause:
+            if not for_card:
                 remarks.append(Remark(self.common_cause))
             failed = self.failed | self.failed_before
             for prop in self.asked:
                 if self.verdict_of(prop) in (None, Verdict.HOLDS) or prop.title in self.ruled_out:
+                    continue
+                if for_card and self.task_of(prop) != self.shown_task:
                     continue
                 climb = self.climb_of(self.task_of(prop))
                 has_own_note = climb is not None and climb.prerequisite is not None

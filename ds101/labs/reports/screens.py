@@ -111,7 +111,7 @@ class Terminal:
         from rich.console import Console
 
         # The stream is fixed, because a run redirects `sys.stderr` to collect the student's output.
-        self._status = Console(file=sys.stderr).status("", spinner="line")
+        self._status = Console(file=sys.stderr).status("", spinner="line", refresh_per_second=4)
         self._draft = ""
         self._printed: list[str] = []
 

@@ -168,13 +168,13 @@ def test_a_buggy_submission_loses_only_the_points_of_the_properties_that_it_viol
 def test_the_feedback_on_a_bug_has_a_counterexample_a_replay_line_and_a_hint(course: Course) -> None:
     text = course.feedback("wrong")
     assert RETURNS_ALL_FRAMES.statement.replace("`", "") in " ".join(text.replace("`", "").split())
-    line = re.search(r"Replay: check\('lab01', Decoder, replay=('joined frames \{.*?\}')\)", text)[1]
+    line = re.search(r"check\('lab01', Decoder, replay=('joined frames \{.*?\}')\)", text)[1]
     (replayed,) = judge("lab01", *MUTANT.parts(), replay=ast.literal_eval(line)).findings.values()
     assert replayed.rule == RETURNS_ALL_FRAMES
     assert replayed.steps
     for expected in (replayed.headline, *replayed.steps):
         assert " ".join(expected.split()) in text
-    assert f"Hint: {RETURNS_ALL_FRAMES.hint}" in text
+    assert RETURNS_ALL_FRAMES.hint in text
     assert "Traceback (most recent call last)" not in text
 
 

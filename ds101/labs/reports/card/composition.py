@@ -99,11 +99,11 @@ def footer_of(report: ReportContent, card: Card | None = None, standing: Standin
 def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
     """Return the notes that the card does not have, and say how to get past a failing step."""
     shown = "\n".join((*card.notes, card.headline, card.detail)) if card else ""
-    remarks = [remark for remark in report.remarks(with_common_cause=False) if remark.marked_up not in shown]
+    remarks = [remark for remark in report.remarks(for_card=True) if remark.marked_up not in shown]
     climb = report.shown_climb
     if climb is None:
         return remarks
-    task = [prop for prop in report.asked if report.climb_of(report.task_of(prop)) is climb]
+    task = [prop for prop in report.asked if report.task_of(prop) == report.shown_task]
     if report.is_complete and all(prop in report.passing for prop in task):
         remarks.append(Remark(FULL_POINTS_ANYWAY))
     elif any(prop in report.passing for prop in task):
@@ -132,7 +132,7 @@ def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
         status=_status(result),
         label="Graded" if report.lab.graded else "Check",
         subject=f"{prop.display_name} is still broken" if report.from_saved else prop.display_name,
-        notes=tuple(remark.text for remark in report.remarks(with_common_cause=False) if not remark.call),
+        notes=tuple(remark.text for remark in report.remarks(for_card=True) if not remark.call),
         evidence=replace(card.evidence, note=report.why_no_leads or card.evidence.note),
     )
     if report.outcome:

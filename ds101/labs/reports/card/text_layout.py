@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from textwrap import wrap
 
 from ds101.labs.replays.text import LAST
 from ds101.labs.reports.card.composition import remarks_below
-from ds101.labs.reports.card.model import Card, Evidence, Status
+from ds101.labs.reports.card.model import Card, CodeLine, Evidence, Status
 from ds101.labs.reports.content import ReportContent
 from ds101.labs.reports.standing import Standing
 from ds101.labs.reports.text_layout import property_lines
@@ -17,8 +17,10 @@ from ds101.verdict import Verdict
 LINE_WIDTH = 80
 LABEL_WIDTH = 9
 UNBREAKABLE = "\N{NO-BREAK SPACE}"
+MAX_CODE_LINES = 7
 MAX_PRINTED_LINES = 8
-MAX_VALUE_LENGTH = 270  # about four lines
+MAX_PRINTED_LENGTH = 270  # about four lines
+MAX_VALUE_LENGTH = 125  # About two lines. The debugger has the whole state.
 
 
 def card_text(card: Card) -> str:
@@ -72,7 +74,7 @@ def _evidence_lines(evidence: Evidence) -> Iterator[str]:
         marked = [line.number for line in code.lines if line.is_marked]
         place = f"{code.source}, line {marked[0]}" if len(marked) == 1 else code.source
         yield from _labeled("Code", [f"{code.title}: {place}" + (code.event and f" ({code.event})")])
-        for line in code.lines:
+        for line in _near_marks(code.lines):
             margin = f" {'>' if line.is_marked else ' '}{line.number or '':>5}  "
             yield from _wrapped(line.text, margin, hanging=LABEL_WIDTH)
         yield from _labeled("Why", [code.reason])
@@ -83,34 +85,46 @@ def _evidence_lines(evidence: Evidence) -> Iterator[str]:
         last = [f"{node}: {text}" if node else text for node, text in evidence.printed[-MAX_PRINTED_LINES:]]
         omitted = evidence.unprinted + len(evidence.printed) - len(last)
         earlier = f"… ({counted(omitted, 'earlier line')})" if omitted else ""
-        yield from _labeled("Printed", [earlier, *(truncate(line, MAX_VALUE_LENGTH) for line in last)])
+        yield from _labeled("Printed", [earlier, *(truncate(line, MAX_PRINTED_LENGTH) for line in last)])
     yield from _labeled("Also", [truncate(lead, LINE_WIDTH - LABEL_WIDTH) for lead in evidence.other_leads])
     yield from _wrapped(evidence.note)
 
 
+def _near_marks(lines: Sequence[CodeLine]) -> Sequence[CodeLine]:
+    """Return the marked lines and their neighbors, most of which precede them. A terminal has only one column."""
+    marks = [line.number for line in lines if line.is_marked and line.number]
+    if not marks:
+        return lines
+    distances = {
+        line: min(max(mark - line.number, 2 * (line.number - mark)) for mark in marks) for line in lines if line.number
+    }
+    nearest = sorted(distances, key=distances.__getitem__)[:MAX_CODE_LINES]
+    return [line for line in lines if line in nearest]
+
+
 def _result_lines(report: ReportContent) -> Iterator[str]:
     tasks = list(dict.fromkeys(map(report.task_of, report.asked)))
-    shown = report.task_of(report.problem) if report.problem else 0
-    if climb := report.shown_climb:
-        shown = report.lab.task_number(climb.ladder.part)
-    for task in tasks:
-        properties = [prop for prop in report.asked if report.task_of(prop) == task]
-        passing = [prop for prop in properties if prop in report.passing]
+    shown = tasks[0] if len(tasks) == 1 else report.shown_task
+    if passing := [prop for prop in report.passing if report.task_of(prop) == shown]:
         points = sum(prop.points for prop in passing)
-        if len(tasks) > 1:
-            label = report.lab.task_label(report.lab.last_part_of(properties[0]))
-            climb = report.climb_of(task)
-            steps = f", {climb.working} of {len(climb.ladder.steps)} steps" if climb else ""
-            yield f"{label}: {points} of {sum(prop.points for prop in properties)}{steps}"
-            if task != shown:
-                continue
-        if passing:
-            line = f"  ✓ {', '.join(prop.display_name for prop in passing)}  ({points}/{points})"
-            fits = len(line) <= LINE_WIDTH or len(passing) == 1
-            yield line if fits else f"  ✓ {len(passing)} properties hold  ({points}/{points})"
-        # Fixing a graded failure will not settle an inconclusive check, so that keeps its reason.
-        with_reason = () if report.shown_climb else (Verdict.INCONCLUSIVE,)
-        yield from property_lines(report, [prop for prop in properties if prop in report.not_passing], with_reason)
+        line = f"  ✓ {', '.join(prop.display_name for prop in passing)}  ({points}/{points})"
+        fits = len(line) <= LINE_WIDTH or len(passing) == 1
+        yield line if fits else f"  ✓ {len(passing)} properties hold  ({points}/{points})"
+    # Fixing a graded failure will not settle an inconclusive check, so that keeps its reason.
+    with_reason = () if report.shown_climb else (Verdict.INCONCLUSIVE,)
+    yield from property_lines(
+        report, [prop for prop in report.not_passing if report.task_of(prop) == shown], with_reason
+    )
+    yield from (_task_line(report, task) for task in tasks if task != shown)
+
+
+def _task_line(report: ReportContent, task: int) -> str:
+    properties = [prop for prop in report.asked if report.task_of(prop) == task]
+    label = report.lab.task_label(report.lab.last_part_of(properties[0]))
+    points = sum(report.points_by_title[prop.title] for prop in properties)
+    climb = report.climb_of(task)
+    steps = f", {climb.working} of {len(climb.ladder.steps)} steps" if climb else ""
+    return f"  {label}: {points} of {sum(prop.points for prop in properties)}{steps}"
 
 
 def _options(report: ReportContent, card: Card | None) -> str:
