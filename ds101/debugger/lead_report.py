@@ -52,7 +52,7 @@ def leads_as_text(recording: Recording, leads: Sequence[Lead]) -> str:
     """Render the leads as plain text. The lines that ran are marked with `>`."""
     lines = [TITLE, "", f"  {CAVEAT} The lines that ran are marked with >."]
     for lead in leads:
-        lines += ["", f"  {heading_of(recording, lead)}"]
+        lines += ["", f"  {_heading(recording, lead)}"]
         lines += [f"     {label + ':':9}{text}" for label, text in _details(recording, lead)]
         lines += ["", *(f"     {line}".rstrip() for line in _source(recording, lead.step))]
     return "\n".join(lines)
@@ -75,13 +75,12 @@ def _card(recording: Recording, lead: Lead) -> str:
         for line in _source(recording, lead.step)
     )
     return (
-        f'<div style="{CARD_STYLE}"><div><b>{escape(heading_of(recording, lead))}</b></div>{details}'
+        f'<div style="{CARD_STYLE}"><div><b>{escape(_heading(recording, lead))}</b></div>{details}'
         f'<pre style="max-height:22em;overflow-x:auto;overflow-y:auto;margin:6px 0;font-size:90%">{source}</pre></div>'
     )
 
 
-def heading_of(recording: Recording, lead: Lead) -> str:
-    """Return the line that says which event a lead is."""
+def _heading(recording: Recording, lead: Lead) -> str:
     step, event = lead.step, lead.step.event
     time = f", at {duration(event.at)}" if recording.trace.timed else ""
     action = {

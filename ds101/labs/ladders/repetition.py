@@ -10,6 +10,8 @@ from ds101.debugger import Recording, record
 from ds101.errors import Crash, CrashKind
 from ds101.labs.ladders.climb import SLOW_FAILURES, Climb
 from ds101.labs.mistakes.diagnosis import Diagnosis
+from ds101.labs.stages.crash_results import BOUNDED_TRAFFIC, NO_FLOOD
+from ds101.labs.stages.explain_failure import FLOOD_EVENTS_SHOWN
 from ds101.labs.stages.investigation import DIFFERENT, TOO_LONG, TRACED
 from ds101.labs.stages.student_view import labels_for, recording_as_student_sees
 from ds101.trace import Trace
@@ -31,7 +33,10 @@ def record_next_step(climb: Climb) -> tuple[Recording, str]:
             _, example = step.attempt(climb.parts, observed=simulations)
         return example.trace or Trace((), ())
 
-    recording, reason = Recording(result.trace, (), {}), ""
+    original = result.trace
+    if result.rule in (NO_FLOOD, BOUNDED_TRAFFIC):  # The beginning of a flood shows its cycle.
+        original = Trace(original.events[:FLOOD_EVENTS_SHOWN], original.nodes)
+    recording, reason = Recording(original, (), {}), ""
     if sys.gettrace() is not None:
         reason = TRACED
     elif not _is_slow(result):

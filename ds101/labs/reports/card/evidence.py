@@ -9,7 +9,6 @@ from itertools import groupby
 
 from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, Lead, Recording, Step
-from ds101.debugger.lead_report import heading_of
 from ds101.debugger.line_tracer import Line
 from ds101.draw.sketch import sketch
 from ds101.event import base_name
@@ -34,7 +33,8 @@ from ds101.trace import Trace
 YOUR_CODE, LEAD = "Your code", "A place to look"
 MAX_PRINTED = 40  # lines
 MAX_VALUE = 2_000  # In characters. The debugger has the rest.
-MAX_PLAIN_LINES = 14  # Without a recording, no line can be singled out, and no state takes up room.
+LONG_VALUE = 120  # characters
+MAX_PLAIN_LINES = 20  # Without a recording, no line can be singled out, and no state takes up room.
 SHORT_EXCHANGE = 10  # lines
 MAX_SIMILAR = 6  # The number of consecutive lines that may differ only in their numbers.
 WAITING = re.compile(r"The nodes run for |.*\b(rounds|periods) pass\b")
@@ -65,7 +65,7 @@ def graded_evidence(result: CheckResult, debugger: Debugger | None, parts: Parts
             )
         focus = focus_of_leads(debugger, result)
         others = [lead for lead in debugger.leads if focus is None or lead.step is not focus.step]
-        headings = tuple(heading_of(debugger.recording, lead) for lead in others)
+        headings = tuple(f"{lead.label}. Event {lead.step.number}: {_event_of(lead.step)}" for lead in others)
         return replace(_recorded(result, debugger, focus, parts or {}), other_leads=headings)
     except Exception as error:  # The verdict must stand.
         return _after_error(result, error)
@@ -149,7 +149,8 @@ def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, part
     )
     moment = duration(step.event.at) if recording.trace.timed else "that event"
     legend = " (before → after)" if step.attributes or step.storage else ""
-    state = _state(recording, focus, names_in([focus.line, *lines, *step.lines]))
+    state = list(_state(recording, focus, names_in([focus.line, *lines, *step.lines])))
+    state.sort(key=lambda entry: len(entry[1]) > LONG_VALUE)  # A long value would push the others out of view.
     return replace(
         evidence,
         code=code if text_at(focus.line) else None,
@@ -216,6 +217,9 @@ def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
         marked = [line for line in lines if text_at(line).lstrip().startswith("raise NotYet")]
     elif line := faulty_line(result):
         lines, marked = window(line), [line]
+        task = functions.get(next(reversed(list(parts)), ""))
+        if task and task not in lines and text_at(line).lstrip().startswith("raise "):
+            lines = [*window(line, 3), *function_at(task)]  # The task's function may have had to catch the exception.
     elif result.trace is not None:
         title = LEAD
         lines = most_related(functions.values(), " ".join((result.headline, *result.steps[-1:], advice_of(result))))

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import lru_cache
 from textwrap import dedent
+from types import FunctionType
 
 from ds101.debugger.line_tracer import Line
 from ds101.labs.reports.card.model import CodeLine
@@ -60,8 +61,8 @@ def class_at(line: Line) -> str:
 
 def listing(lines: Sequence[Line], marked: Collection[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
     """Yield numbered lines, with an ellipsis wherever code is left out. Without `ran`, no line counts as skipped."""
-    texts = dedent("\n".join(map(text_at, lines))).split("\n")
-    for previous, line, text in zip([*lines[:1], *lines], lines, texts, strict=False):
+    dedented = dedent("\n".join(map(text_at, lines))).split("\n")
+    for previous, line, text in zip([*lines[:1], *lines], lines, dedented, strict=False):
         if previous.file != line.file:
             yield CodeLine(None, f"… {cell_of(line.file)}")
         yield CodeLine(line.number, text, line in marked, bool(ran) and _was_skipped(line, ran))
@@ -71,14 +72,16 @@ def listing(lines: Sequence[Line], marked: Collection[Line] = (), ran: Collectio
 
 
 def definitions(parts: Parts) -> dict[str, Line]:
-    """Return the `def` line of the student's functions and methods, by their qualified names."""
+    """Return the `def` line of the student's functions, their helpers and methods, by their qualified names."""
     members = [
         member for part in parts.values() for base in getattr(part, "__mro__", ()) for member in vars(base).values()
     ]
+    functions = [part for part in parts.values() if isinstance(part, FunctionType)]
+    helpers = [function.__globals__.get(name) for function in functions for name in function.__code__.co_names]
     lines = {}
-    for function in (*parts.values(), *members):
-        code = getattr(function, "__code__", None)
-        if code and is_own_code(code.co_filename, function.__module__ or ""):
+    for function in (*functions, *helpers, *members):
+        if isinstance(function, FunctionType) and is_own_code(function.__code__.co_filename, function.__module__ or ""):
+            code = function.__code__
             for line in function_at(Line(code.co_filename, code.co_firstlineno))[:1]:
                 lines[code.co_qualname.split("<locals>.")[-1]] = line
     return lines

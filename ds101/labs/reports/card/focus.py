@@ -168,19 +168,24 @@ def _novel(steps: Iterable[Step]) -> list[Step]:
 
 
 def _most_relevant(steps: Sequence[Step], headline: str, *context: str) -> Focus:
-    """Choose the latest execution among those whose messages and timers these texts mention most."""
-    texts = [_words(text.lower()) for text in (headline, *context)]
+    """Choose the latest execution among those whose messages and timers these sentences mention most."""
+    vocabularies = [_words(text.lower()) for text in (headline, *context)]
     nodes = [word for word in re.findall(r"\w+", headline) if any(step.event.node == word for step in steps)]
 
     def relevance(step: Step) -> tuple[int, bool, int]:
-        sent = {send.event.type.lower() for send in step.sends}
         trigger = step.event.type.lower() or step.event.kind
-        mentions = sum((trigger in words) + bool(sent & words) for words in texts)
+        mentions = sum((trigger in words) + bool(_created(step).keys() & words) for words in vocabularies)
         return mentions, step.event.node in nodes[:1], step.number
 
     step = max(_novel(steps), key=relevance)
-    named = (send.line for words in texts for send in step.sends if send.event.type.lower() in words)
+    named = (line for words in vocabularies for name, line in _created(step).items() if name in words)
     return Focus(step, next(named, None) or _key_line(step))
+
+
+def _created(step: Step) -> dict[str, Line | None]:
+    """Return the line that set each type of timer or sent each type of message, by the type's name in lowercase."""
+    timers = {name.lower(): line for line in step.lines for name in re.findall(r"set_timer\(([A-Z]\w*)", text_at(line))}
+    return {**timers, **{send.event.type.lower(): send.line for send in step.sends}}
 
 
 def _with_origins(steps: Sequence[Step], focus: Focus) -> Focus:
@@ -215,6 +220,8 @@ def _changed(step: Step) -> set[str]:
 
 def _key_line(step: Step, names: Collection[str] = ()) -> Line:
     """Return the last line that wrote one of some attributes, by default the changed ones, or else the last line."""
+    if not names and text_at(_last_line(step)).lstrip().startswith(("if ", "elif ")):
+        return _last_line(step)  # This condition was false, and ended the handler.
     attribute = rf"\bself\.({'|'.join(map(re.escape, names or step.attributes))})\b"
     writes = [line for line in step.lines if re.search(attribute + WRITE, text_at(line))]
     mentions = [line for line in step.lines if set(names) & set(names_in([line]))]

@@ -17,6 +17,7 @@ from ds101.labs.reports.card.excerpts import class_at, function_at, text_at, win
 from ds101.labs.reports.card.focus import Focus
 
 MAX_LINES = 10
+MAX_LINES_ABOVE_OUTPUT = 7  # What the student has printed must stay in view.
 MAX_FUNCTIONS = 3
 BLOCK = 4  # The number of lines with which a function without a marked line is first shown.
 STEM = 5  # The number of letters in which two words must agree.
@@ -31,6 +32,7 @@ def lines_to_show(recording: Recording, focus: Focus, problem: str, part: str) -
     """Return the lines of an excerpt, given the description of a problem and the name of its task's class."""
     marked = [place.line for place in focus.places]
     scores = _scores(recording, focus, problem, part)
+    size = MAX_LINES_ABOVE_OUTPUT if any(step.output for step in recording.steps) else MAX_LINES
     chosen = {line for mark in marked for line in window(mark, 2)}
     headers = {line for line in scores if text_at(line).lstrip().startswith("def ")}
 
@@ -38,7 +40,7 @@ def lines_to_show(recording: Recording, focus: Focus, problem: str, part: str) -
         return sum(scores.get(line, 0.0) for line in block) / len(block)
 
     def fits(block: set[Line]) -> bool:
-        return 0 < len(block) <= MAX_LINES - len(chosen) and len(headers & (chosen | block)) <= MAX_FUNCTIONS
+        return 0 < len(block) <= size - len(chosen) and len(headers & (chosen | block)) <= MAX_FUNCTIONS
 
     blocks = [set(window(line, BLOCK)) for line in scores]
     while True:
