@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 
@@ -26,6 +27,7 @@ from ds101.labs.reports.card.focus import Focus, advice_of, faulty_line, focus_o
 from ds101.labs.reports.card.model import Evidence, Excerpt
 from ds101.labs.reports.card.relevance import lines_to_show, most_related
 from ds101.labs.specification import Parts
+from ds101.labs.stages.crash_results import NO_FLOOD
 from ds101.model.source_location import cell_of
 from ds101.text import duration, plain, truncate
 from ds101.trace import Trace
@@ -205,6 +207,14 @@ def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator
         yield "storage", "{}"
 
 
+def _flooding(trace: Trace, functions: Collection[Line]) -> list[Line]:
+    """Return the student's handler that ran most often."""
+    triggers = Counter(event.type for event in trace if event.kind in ("deliver", "fire"))
+    decorators = {line: re.findall(r"\w+", text_at(Line(line.file, line.number - 1))) for line in functions}
+    handlers = (line for name, _ in triggers.most_common() for line in functions if name in decorators[line])
+    return next(map(function_at, handlers), [])
+
+
 def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     """Show the line of an error, the stub to write, or else the function that the failure is about."""
     functions = definitions(parts)
@@ -222,7 +232,10 @@ def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
             lines = [*window(line, 3), *function_at(task)]  # The task's function may have had to catch the exception.
     elif result.trace is not None:
         title = LEAD
-        lines = most_related(functions.values(), " ".join((result.headline, *result.steps[-1:], advice_of(result))))
+        suspects = _flooding(result.trace, functions.values()) if result.rule == NO_FLOOD else []
+        lines = suspects or most_related(
+            functions.values(), " ".join((result.headline, *result.steps[-1:], advice_of(result)))
+        )
     elif parts:
         calls = re.findall(r"(\w+)\(", " ".join((*result.steps, result.headline)))
         own = definitions(dict([list(parts.items())[-1]]))
