@@ -73,6 +73,8 @@ def test_shift_enter_shows_the_card_unless_the_student_has_moved_on(address, pag
     expect(check.locator(".step-number")).to_be_in_viewport()
     session.settle()
     expect(session.headline).to_be_in_viewport(ratio=0.99)
+    page.keyboard.press("Tab")
+    expect(check.locator(".ds101-player")).to_be_focused()
 
     session.run(check)
     top = task.bounding_box()["y"]

@@ -65,11 +65,6 @@ class Result:
         latest = {output["transient"]["display_id"]: output["data"] for output in self.outputs if "transient" in output}
         return list(latest.values())
 
-    @property
-    def shown(self) -> dict[str, str]:
-        """The last rich output or update, other than the cell's value."""
-        return [output for output in self.outputs if output["output_type"].endswith("display_data")][-1]["data"]
-
 
 @pytest.fixture(scope="module")
 def run():

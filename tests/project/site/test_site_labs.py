@@ -158,7 +158,7 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
     debugger.get_by_text("Debugger", exact=True).click()
     expect(debugger.locator(".step-number")).to_contain_text("event 3 of")
     expect(debugger.locator(".step-title")).to_contain_text("n1 receives Open")
-    for frame in frames.first, frames.last:
+    for frame in frames.first, frames.nth(1):
         expect(frame.content_frame.locator("body")).not_to_contain_text("Grading")
 
     cells = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4).cells
@@ -167,7 +167,7 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
     expect(run(f"Code for {practice} (2)").first.content_frame.locator("body")).to_contain_text(
         "not broken in this run"
     )
-    expect(run(f"Code for {practice} (3)").last.content_frame.locator("body")).to_contain_text("1 of 1 points")
+    expect(run(f"Code for {practice} (3)").nth(1).content_frame.locator("body")).to_contain_text("1 of 1 points")
 
 
 def test_two_tabs_share_a_draft_and_a_reset_needs_confirmation(context, site_url, tmp_path):

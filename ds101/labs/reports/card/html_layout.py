@@ -102,12 +102,14 @@ def _overview(card: Card) -> str:
     """Render the left pane, which has the run, the steps or the properties."""
     evidence = card.evidence
     words = [div("row", escape(line)) for line in evidence.run]
+    # The words of a step's run have facts that its picture lacks, such as the settings.
+    is_repetition = evidence.svg and not any(step.is_current for step in card.steps)
     leads = [div("quiet", with_code(lead)) for lead in evidence.other_leads]
     return scrolling(
         "pane",
         "Overview",
         div("picture", evidence.svg, aria_hidden="true" if words else ""),
-        div("block run", _caption("This run"), *words) if words else "",
+        div("block spoken" if is_repetition else "block run", _caption("This run"), *words) if words else "",
         _steps(card.steps) if card.lists_steps else "",
         _properties(card),
         div("block leads", _caption("Other places to look"), *leads) if leads else "",
@@ -163,11 +165,14 @@ def _section(section: Section) -> str:
 def _code(excerpt: Excerpt) -> str:
     caption = _caption(excerpt.title, excerpt.event, excerpt.source)
     listing = scrolling("listing", excerpt.title, *map(_line, excerpt.lines))
-    return div("block code", caption, listing, div("reason", with_code(excerpt.reason)))
+    legend = " <i>Gray lines did not run.</i>" if any(line.was_skipped for line in excerpt.lines) else ""
+    return div("block code", caption, listing, div("reason", with_code(excerpt.reason), legend))
 
 
 def _line(line: CodeLine) -> str:
-    content = span("number", f"{line.number or '':>3}  ") + span("source", highlighted(line.text))
+    code = line.text.lstrip()
+    indentation = line.text.removesuffix(code)  # It goes with the number, so that a wrapped line stays indented.
+    content = span("number", f"{line.number or '':>3}  {indentation}") + span("source", highlighted(code))
     if line.is_marked:
         return div("line marked", content, role="group", aria_label="Marked line")
     if line.was_skipped:

@@ -23,6 +23,7 @@ INLINE_STYLES = {
     "line": MONOSPACE,
     "row": MONOSPACE,
     "call": MONOSPACE,
+    "skipped": "font-style:italic;color:gray",
     "marked": "background-color:rgba(255,200,0,0.16)",
 }
 # An excerpt is not a complete program, so Python's own tokenizer could reject it.

@@ -6,6 +6,7 @@ const SETTLING_MS = 1500; // JupyterLab may scroll to the next cell for this lon
 const MAX_CELLS_AHEAD = 2; // A student who is further below the check is no longer waiting for it.
 const ROOM_ABOVE = 52; // In pixels. The call of `check` stays visible if there is room.
 const MARGIN = 6;
+const IN_VIEW = "data-card-in-view";
 const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
 const RUN_BUTTON = '[data-command^="notebook:run-cell"], [data-command^="runmenu:run"]:not([data-command*="all"])';
 
@@ -17,6 +18,11 @@ const viewOf = (cell) => cell.closest(".jp-WindowedPanel-outer");
 class Revealer {
   request = null;
   status = document.createElement("div");
+  // The style sheet turns off scroll anchoring while a card is visible.
+  visibility = new IntersectionObserver((entries) => {
+    for (const { target, isIntersecting } of entries) target.toggleAttribute(IN_VIEW, isIntersecting);
+  });
+  watched = new WeakSet();
 
   constructor() {
     const options = { capture: true, passive: true };
@@ -49,9 +55,15 @@ class Revealer {
 
   isAwaited(cell) {
     const notebook = cell.closest(".jp-Notebook"),
-      origin = this.request?.origins.find((other) => notebook?.contains(other)),
-      ahead = indexOf(activeCellOf(notebook)) - indexOf(cell);
-    return indexOf(origin) <= indexOf(cell) && ahead >= 0 && ahead <= MAX_CELLS_AHEAD;
+      origin = this.request?.origins.find((other) => notebook?.contains(other));
+    return indexOf(origin) <= indexOf(cell) && isNearCursor(cell);
+  }
+
+  watch(cell) {
+    if (this.watched.has(cell)) return;
+    this.watched.add(cell);
+    cell.toggleAttribute(IN_VIEW, isNearCursor(cell)); // This is a guess, because measuring would already move the page.
+    this.visibility.observe(cell);
   }
 
   show(card, cell) {
@@ -93,6 +105,11 @@ function scrollToCard(cell) {
   if (Math.abs(distance) >= 1) view.scrollTop += distance;
 }
 
+function isNearCursor(cell) {
+  const ahead = indexOf(activeCellOf(cell.closest(".jp-Notebook"))) - indexOf(cell);
+  return ahead >= 0 && ahead <= MAX_CELLS_AHEAD;
+}
+
 // Returns whether any part of the cells from `first` to `last` is visible.
 function isInView(first, last) {
   const bounds = viewOf(first).getBoundingClientRect();
@@ -115,6 +132,8 @@ function showMarkedLine(card) {
 function start(card) {
   new ResizeObserver(() => showMarkedLine(card)).observe(card);
   card.dataset.lmSuppressShortcuts = "true"; // Otherwise, the notebook would take Enter and the arrow keys.
+  // On any key that reaches it, the notebook moves the focus back to its active cell.
+  card.addEventListener("keydown", (event) => event.key === "Escape" || event.stopPropagation());
   keepPlace(card);
   keepSaveShortcut(card);
   const cell = card.closest(".jp-Cell");
@@ -123,6 +142,7 @@ function start(card) {
   globalThis.ds101Revealer ??= new Revealer();
   const isRunning = cell.querySelector(".jp-InputPrompt")?.textContent.includes("*"); // A saved output never scrolls.
   if (!isRunning || !("reveal" in card.dataset)) return;
+  globalThis.ds101Revealer.watch(cell);
   if (isFirst && seemsUndisturbed(cell)) globalThis.ds101Revealer.begin([cell]);
   globalThis.ds101Revealer.show(card, cell);
 }
