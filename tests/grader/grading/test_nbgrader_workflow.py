@@ -180,7 +180,8 @@ def test_the_feedback_on_a_bug_has_a_counterexample_a_replay_line_and_a_hint(cou
 
 def test_the_feedback_includes_a_diagram_of_the_run(course: Course) -> None:
     page = (course.folder / "feedback" / "wrong" / NOTEBOOK).with_suffix(".html").read_text(encoding="utf-8")
-    assert page.count("<svg") == 2  # the lab's illustration, and the diagram of the failing run
+    unfolded = re.sub(r"The whole run.*?</details>", "", page, flags=re.DOTALL)
+    assert unfolded.count("<svg") == 2  # the lab's illustration, and the diagram of the failing run
 
 
 def test_the_feedback_on_an_unchanged_release_says_what_to_do_next(course: Course) -> None:

@@ -92,7 +92,7 @@ def test_a_terminal_gets_the_cause_and_one_lead_on_one_screen(count, line, capsy
     text = capsys.readouterr().out
     assert [each for each in text.splitlines() if "✓" in each] == [line]
     assert is_in_order(text, "number decreased", "Numbers only rise.", "Hint:", "A place to look", "Also", " points")
-    assert text.count("\nWhy ") == 1
+    assert text.count("\nCode ") == 1
     assert "self.number = reading.number" in text
     assert "Replay:" not in text
     assert "verbose=True" in text
