@@ -26,6 +26,7 @@ from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.stages import investigation
 
 pytestmark = pytest.mark.usefixtures("gauge", "brief_analysis")
+COMPARE = analysis._compare  # `brief_analysis` replaces this function, without which a lead has no reason.
 MISTAKE = "Gauge has no handler for <Reading>.\nAdd one."
 
 
@@ -86,13 +87,14 @@ class Interrupted(Correct):
 
 
 @pytest.mark.parametrize(("count", "line"), [(2, "  ✓ fine0, fine1  (2/2)"), (12, "  ✓ 12 properties hold  (12/12)")])
-def test_a_terminal_gets_the_cause_and_one_lead_on_one_screen(count, line, capsys):
+def test_a_terminal_gets_the_cause_and_one_lead_on_one_screen(count, line, capsys, monkeypatch):
+    monkeypatch.setattr(analysis, "_compare", COMPARE)
     register_with_passing(count)
     check("lab96", Overwriting)
     text = capsys.readouterr().out
     assert [each for each in text.splitlines() if "✓" in each] == [line]
     assert is_in_order(text, "number decreased", "Numbers only rise.", "Hint:", "A place to look", "Also", " points")
-    assert text.count("\nCode ") == 1
+    assert text.count("\nCode ") == text.count("\nWhy ") == 1
     assert "self.number = reading.number" in text
     assert "Replay:" not in text
     assert "verbose=True" in text
