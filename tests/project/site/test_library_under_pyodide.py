@@ -133,7 +133,8 @@ def test_a_reference_solution_gets_full_practice_points_in_the_same_runs_as_on_c
 def test_a_buggy_solution_gets_a_counterexample(run):
     *definitions, check = first_task(next(lab for lab in NODE_LABS if lab.name.startswith(QUICK_LAB)))
     definitions[-1] += "\nmax = min"
-    result = run(*definitions, check)
+    # Without `only`, the card would show a failing step that has no simulation.
+    result = run(*definitions, check.replace("size=size", "size=size, only='send before receive'"))
     card, footer = result.displays
     assert "✗" in card["text/plain"]
     assert "✗" in footer["text/plain"]

@@ -83,7 +83,7 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     write(page, TASK, "def total_order(log):\n    return sorted(log, key=lambda entry: entry.wall)")
     assert "Practice score: 0 of 4 points." in (text := run_check(page)), text
     report = page.locator(".ds101-frame").first.content_frame
-    expect(report.locator(".ds101-card-fails .ds101-card-subject")).to_contain_text("Step")
+    expect(report.locator(".ds101-card-headline")).to_contain_text("The order should have been")
     write(page, TASK, solution)
     expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
@@ -136,7 +136,7 @@ def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(contex
     card = frame.content_frame
     expect(card.locator(".ds101-card-head")).to_contain_text("1 of 5 steps")
     expect(card.locator(".ds101-card-marked")).to_be_in_viewport()
-    expect(frame).to_be_in_viewport(ratio=0.99)
+    expect(card.locator(".ds101-card-headline")).to_be_in_viewport(ratio=0.99)
     card.get_by_text("Debugger", exact=True).click()
     debugger = card.locator(".ds101-player")
     debugger.locator(".place").last.click()

@@ -47,7 +47,7 @@ def footer_html(footer: Footer) -> str:
 
 
 def static_html(card: Card, footer: Footer) -> str:
-    """Render a card and its footer for a page without scripts. Nothing is folded, and there is no debugger."""
+    """Render a card and its footer for a page without scripts. It has no debugger, and the footer is unfolded."""
     return style_element() + _card(card) + _footer(footer, "".join(map(_section, footer.more)))
 
 
@@ -112,7 +112,7 @@ def _overview(card: Card) -> str:
         div("block spoken" if is_repetition else "block run", _caption("This run"), *words) if words else "",
         _steps(card.steps) if card.lists_steps else "",
         _properties(card),
-        div("block leads", _caption("Other places to look"), *leads) if leads else "",
+        div("block", _fold("leads", "Other places to look", "".join(leads))),
     )
 
 
@@ -173,11 +173,12 @@ def _line(line: CodeLine) -> str:
     code = line.text.lstrip()
     indentation = line.text.removesuffix(code)  # It goes with the number, so that a wrapped line stays indented.
     content = span("number", f"{line.number or '':>3}  {indentation}") + span("source", highlighted(code))
+    names = "line function" if line.text.startswith("def ") else "line"
     if line.is_marked:
-        return div("line marked", content, role="group", aria_label="Marked line")
+        return div(f"{names} marked", content, role="group", aria_label="Marked line")
     if line.was_skipped:
-        return div("line skipped", content, role="group", title="This line did not run.")
-    return div("line", content)
+        return div(f"{names} skipped", content, role="group", title="This line did not run.")
+    return div(names, content)
 
 
 def _state(evidence: Evidence) -> str:
