@@ -20,7 +20,7 @@ AFTER_SCROLLING = """async (view) => {
 
 
 class Session:
-    """A notebook with a buggy class and its check between long texts."""
+    """A notebook with a buggy class and its check between long text cells."""
 
     def __init__(self, page: Page, clone, address):
         lab = nbformat.read(clone / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4)

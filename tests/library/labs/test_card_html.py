@@ -27,10 +27,10 @@ UNREACHABLE = """() => [...document.querySelectorAll(".ds101-card, .ds101-card d
 def filled_with(text):
     """Return a card and a footer that have the same text everywhere."""
     code = Excerpt(text, text, (CodeLine(7, text, is_marked=True),), text, text)
-    pairs, texts = ((text, text),), (text,)
-    evidence = Evidence(texts, code=code, state_caption=text, state=pairs, printed=pairs, other_leads=texts, note=text)
+    pairs, lines = ((text, text),), (text,)
+    evidence = Evidence(lines, code=code, state_caption=text, state=pairs, printed=pairs, other_leads=lines, note=text)
     rows, sections = (PropertyRow(text, Status.FAILS, text, text, text),), (Section(text, text, text),)
-    card = Card(text, Status.FAILS, text, text, text, detail=text, hint=text, notes=texts, evidence=evidence)
+    card = Card(text, Status.FAILS, text, text, text, detail=text, hint=text, notes=lines, evidence=evidence)
     card = replace(card, steps=(StepRow(text, Status.FAILS),), lists_steps=True, properties=rows, sections=sections)
     return card, Footer(text, rows, text, sections)
 
