@@ -84,7 +84,7 @@ def test_no_rule_has_been_removed(lab: str) -> None:
     assert stored.isdisjoint(unreachable_rules(lab))
 
 
-@pytest.mark.in_make_test("lab03", "lab05", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12")
+@pytest.mark.in_make_test("lab05", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
 def test_only_the_mutant_breaks_the_rules_of_each_counterexample(lab: str) -> None:

@@ -342,7 +342,9 @@ def test_check_returns_the_points_and_prints_the_report(capsys: pytest.CaptureFi
         return len(message.encode()).to_bytes(4, "big") + message.encode()
 
     assert check("lab01", encode) == 3
-    assert "a message of more than LIMIT bytes raises FrameTooLarge" in unwrapped(capsys.readouterr().out)
+    output = unwrapped(capsys.readouterr().out)
+    assert "should have raised FrameTooLarge" in output
+    assert "✗ message size limit" in output
 
 
 def test_an_unknown_part_is_named_in_the_error() -> None:
