@@ -94,33 +94,39 @@ def _paint(bars: Sequence[Moment], culprit: Moment, omission: str) -> Picture:
     ends = {bar: bar.outcome.position for bar in bars if bar.outcome and bar.outcome.kind != "info"}
     marks = sorted({*ends.values(), *(bar.departure for bar in bars)})
     x = {position: left + (right - left) * index / (len(marks) - 0.8) for index, position in enumerate(marks)}
-    gap = min(20, max(4, (HEIGHT - 40) / len(bars) - 25))
-    y = 0.0
-    words = []
+    rows: list[list[Moment]] = []  # A row has room for one label above it and one below it.
     for bar in bars:
+        own = [row for row in rows if row[0].lanes == bar.lanes and len(row) == 1]
+        if own and bar.kind == "invoke" and ends.get(own[-1][0], inf) < bar.departure:
+            own[-1].append(bar)
+        else:
+            rows.append([bar])
+    gap = min(20, max(4, (HEIGHT - 40 - LINE_HEIGHT * len(bars)) / len(rows) - 11))
+    y = axis = 0.0
+    words = {}
+    for bar, row in ((each, pair) for pair in rows for each in pair):
         is_call = bar.kind == "invoke"
         color = RED if bar is culprit else BLUE if is_call else AMBER
         text = bar.text + " and restarts" * (bar.kind == "crash" and bar in ends)
         verdict = " ✗" if bar is culprit else ""
-        words.append(
-            f"{bar.event.node} → {bar.callee}: {text}{verdict}" if is_call else f"{bar.event.node} {text}".strip()
-        )
+        words[bar] = f"{bar.event.node} → {bar.callee}: {text}{verdict}" if is_call else f"{bar.event.node} {text}"
         begin = x[bar.departure]
         lines = call_lines(text, right - left - label_width(verdict)) if is_call else [text]
         lines[-1] += verdict
         for line in lines:
             y += LINE_HEIGHT
-            canvas.label(complex(begin, y), line, color, full=words[-1], bold=True, left=left)
-        y += 10
-        name = fit(bar.event.node, MAX_NAME_WIDTH, FONT, "bold")
-        canvas.label(complex(0, y + 4), name, GRAY, full=bar.event.node, bold=True)
-        canvas.stroke([complex(left, y), complex(right, y)], "edge", 1)
+            canvas.label(complex(begin, y), line, color, full=words[bar].strip(), bold=True, left=left)
+        if bar is row[0]:
+            y = axis = y + 10
+            name = fit(bar.event.node, MAX_NAME_WIDTH, FONT, "bold")
+            canvas.label(complex(0, axis + 4), name, GRAY, full=bar.event.node, bold=True)
+            canvas.stroke([complex(left, axis), complex(right, axis)], "edge", 1)
         if bar in ends:
-            canvas.stroke([complex(begin, y), complex(x[ends[bar]], y)], color, 8 if is_call else 3)
+            canvas.stroke([complex(begin, axis), complex(x[ends[bar]], axis)], color, 8 if is_call else 3)
         else:
-            canvas.stroke([complex(begin, y), complex(right, y)], color, 3, "6 4")
-        y += gap
+            canvas.stroke([complex(begin, axis), complex(right, axis)], color, 3, "6 4")
+        y += gap if bar is row[-1] else 4
     y += 12
     canvas.arrow(complex(left, y), complex(right, y), "lane", 1)
     canvas.label(complex(0, y + 4), "time", GRAY)
-    return canvas.picture(y + 8, words, omission)
+    return canvas.picture(y + 8, [words[bar].strip() for bar in bars], omission)

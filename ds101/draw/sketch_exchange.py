@@ -23,7 +23,7 @@ from ds101.draw.sketch_canvas import (
     message_lines,
     without_names,
 )
-from ds101.draw.sketch_moments import FAULTS, Moment, sides_of
+from ds101.draw.sketch_moments import FATES, FAULTS, Moment, sides_of
 from ds101.draw.sketch_selection import Row, Selection, is_rejection, lanes_of
 from ds101.draw.text_format import fit, wrap
 from ds101.event import Event, by_number
@@ -83,11 +83,11 @@ class ExchangeSketch:
         self.bottom += 6
         self._lanes()
         omitted = Counter(
-            "message" if each.is_message else "timer" if each.kind == "fire" else "fault"
-            for each in self.selection.omitted
+            "message" if each.is_message else {"fire": "timer", "invoke": "request"}.get(each.kind, "fault")
+            for each in sorted(self.selection.omitted, key=lambda each: (each.kind != "invoke", not each.is_message))
             if each.kind not in ("heal", "restart", "resume")
         )
-        omission = ", ".join(counted(count, noun) for noun, count in omitted.most_common())
+        omission = ", ".join(counted(count, noun) for noun, count in omitted.items())
         return self.canvas.picture(self.bottom, words, omission)
 
     def _color(self, row: Row) -> str:
@@ -108,7 +108,7 @@ class ExchangeSketch:
 
     def _messages(self, row: Row) -> str:
         first = row[0]
-        suffix = {"drop": " lost", "send": " in flight"}.get(first.kind, "")
+        suffix = FATES.get(first.kind, "")
         if first.kind == "drop" and len(row) > 1:
             suffix += f" ({len(row)})"
         if any(
@@ -176,11 +176,10 @@ class ExchangeSketch:
         moment = row[0]
         top = self.bottom + 2
         is_call = moment.kind == "invoke"
-        text = (
-            f"{moment.callee or moment.event.node}: {moment.text}"
-            if is_call
-            else moment.text + ", then healed" * (len(row) > 1)
-        )
+        prefix = f"To {moment.callee}" if moment.callee else moment.event.node
+        if len(row) > 1:
+            prefix += f" ({len(row)} times)"
+        text = f"{prefix}: {moment.text}" if is_call else moment.text + ", then healed" * (len(row) > 1)
         lines = (
             call_lines(text, WIDTH - self.left - 8) if is_call else wrap(text, WIDTH - self.left - 8, FONT, 2, "bold")
         )

@@ -36,6 +36,11 @@ class Phrase:
         self._details = {word for word in self.words if word[-1].isdigit()}
         self._times = TIME.findall(text)
 
+    def restates(self, moment: Moment) -> bool:
+        """Return whether the text has the node and the words of a log entry, such as "verdict: suspect n2"."""
+        words = words_of(moment.note.rpartition(": ")[2]) if moment.kind == "log" else set()
+        return bool(words) and {word[:4].lower() for word in (moment.event.node, *words)} <= self._stems
+
     def score(self, moment: Moment) -> int:
         """Return how well the text describes a moment."""
         event = moment.event
@@ -62,6 +67,8 @@ def mentioned(headline: str, latest: Sequence[Moment], preferred: Collection[Mom
             continue
         best = max(scores, key=lambda each: (scores[each], each in preferred, each.kind == "invoke"))
         yield best
+        strings = {value for value in phrase.values - values_of(best.text) if value.startswith("'")}
+        yield from [each for each in scores if each.is_message and strings & values_of(each.text)][:1]
         other_types = phrase.words - {best.event.type, *words_of(best.text)}
         yield from sorted((each for each in scores if each.event.type in other_types), key=lambda each: -scores[each])[
             :1

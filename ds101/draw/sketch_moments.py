@@ -12,6 +12,7 @@ from ds101.event import OUTCOMES, Event, Events, base_name
 from ds101.text import call_text, duration, plain, truncate
 
 FAULTS = ("crash", "restart", "pause", "resume", "skew", *GLOBAL_KINDS)
+FATES = {"drop": " lost", "send": " in flight"}
 MAX_VALUE_LENGTH = 400  # characters
 MAX_TOOLTIP_LENGTH = 2_000
 
@@ -29,6 +30,7 @@ class Moment:
         cause: The moment that sent this message, set this timer or raised this exception.
         origin: The call, timer, start or scripted message that began this moment's exchange.
         outcome: The end of a call, which is the delivery of its reply if it has one.
+        reply: The latest reply to a call, which may be lost or in flight.
     """
 
     event: Event
@@ -39,6 +41,7 @@ class Moment:
     cause: Moment | None = None
     origin: Moment | None = None
     outcome: Moment | None = None
+    reply: Moment | None = None
 
     @property
     def kind(self) -> str:
@@ -63,7 +66,8 @@ class Moment:
     def text(self) -> str:
         """The full description, which for a call includes its outcome."""
         if self.kind == "invoke":
-            return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else 'no reply yet'}")
+            progress = self.reply.text + FATES.get(self.reply.kind, "") if self.reply else "pending"
+            return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else progress}")
         return plain(self.note) or call_text(self.event.type, self.event.body, MAX_VALUE_LENGTH)
 
     @property
@@ -82,6 +86,7 @@ def moments_of(trace: Events) -> dict[str, Moment]:
     healed = healed_links(events)
     moments: dict[str, Moment] = {}
     received: dict[str, Moment] = {}  # The latest delivery to each node or client.
+    calls: dict[str, Moment] = {}  # By the address that the reply goes to.
     for position, event in enumerate(events):
         if event.kind in ("set", "cancel", "change", "print") or event.id in ended:
             continue
@@ -107,6 +112,9 @@ def moments_of(trace: Events) -> dict[str, Moment]:
         if cause and cause.kind == "invoke" and moment.is_message:
             cause.callee = moment.lanes[1]
             moment.note = cause.event.detail
+            calls[event.src] = cause
+        if event.dst in calls:
+            calls[event.dst].reply = moment
         if not moment.is_message and event.kind not in ("fire", "invoke"):
             moment.note = _note(event, healed.get(event.id))
         if cause and event.kind == "info" and trace.timed:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from itertools import islice
+from itertools import groupby, islice
 
 from ds101.draw.sketch_mentions import Phrase, mentioned, values_of, words_of
 from ds101.draw.sketch_moments import FAULTS, Moment, sides_of
 from ds101.event_pairs import fault_intervals
 
 ROOM = 7.4  # The height of a sketch, in arrows. The moments that the headline is about may exceed it.
+SHORT_RUN = 9  # A run of at most this height is shown completely, unless that adds many timers.
 NOTE_SIZE = 0.65  # The height of a row without an arrow.
 LINE_SIZE = 0.35  # The height of a label's second line.
 LONG_LABEL = 70  # A label of more characters probably takes two lines.
@@ -19,6 +20,7 @@ MAX_LANES = 6
 MAX_CANDIDATES = 80
 MAX_FAULTS = 3
 ABOUT_SILENCE = re.compile(r"(?i)\b(no|not|never|should)\b.*\b(repl|answer|sen[dt]|ask|vote)|\b(reply should|sent no)")
+ABOUT_RETRIES = re.compile(r"\b(attempt|retr[yi]|retransmi|resen[dt])")
 
 Row = list[Moment]
 
@@ -45,7 +47,6 @@ class Selection:
         chain: The moments that led to the failure, latest first.
         essential: The moments that are shown even if the sketch has to grow.
         rows: The chosen moments, in order.
-        omitted: The messages, timers and faults that are not shown.
         remark: What failed to happen, with the lane to show it on.
     """
 
@@ -54,6 +55,7 @@ class Selection:
         self.wrong = wrong
         self.terms = words_of(headline)
         self._latest = moments[::-1]
+        self._calls = [each for each in moments if each.kind == "invoke"]
         errors = [each for each in moments if each.kind == "error"][:1]
         known = [each for each in (*errors, wrong, focus) if each]
         inputs = [each for each in self._latest if each.kind == "invoke" or (each.is_message and not each.cause)]
@@ -64,7 +66,7 @@ class Selection:
         self._request = next((each for each in self.chain if each.kind == "invoke"), self._anchor.root)
         self._topic = Phrase(f"{headline} {self._request.text}")
         sent = [each for each in moments if each.cause is self._request and _is_with_client(each)]
-        ends = [self._request, *sent[:1], self._request.outcome, self._anchor.root]
+        ends = [self._request, *sent[:1], self._request.outcome or self._request.reply, self._anchor.root]
         ends += [each for each in moments if each.cause is self._anchor and each.is_message][:1]
         self.essential = {each for each in (*known, *subjects, *ends, *self.chain[:2]) if each}
         requests = self._other_requests(inputs)
@@ -75,20 +77,44 @@ class Selection:
         ]
         chosen = {*self.essential, *self._faults(), *updates}
         self.remark = None if errors or wrong else self._silence(headline)
-        self.rows = self._rows(chosen)
+        self._show(chosen)
         for moment in islice(self._context(requests), MAX_CANDIDATES):
-            rows = self._rows(chosen | {moment})
-            has_lanes = len(lanes_of(rows)) <= max(MAX_LANES, len(lanes_of(self.rows)))
-            if has_lanes and _size(rows) <= max(ROOM, _size(self.rows)):
-                chosen.add(moment)
-                self.rows = rows
-        self.omitted = [
-            each
-            for each in self._latest
-            if each not in chosen
-            and (each.is_message or each.kind in (*FAULTS, "fire"))
-            and not (_is_with_client(each) and [each.root] in self.rows)
-        ]
+            self._offer([moment], ROOM)
+        if len(omitted := self.omitted) <= MAX_CANDIDATES and sum(each.kind == "fire" for each in omitted) <= FEW_ROWS:
+            self._offer(omitted, SHORT_RUN)
+        for _, repeats in groupby(self._calls, key=lambda call: (call.callee, call.text)):
+            if self._chosen.intersection(calls := list(repeats)):
+                self._offer(calls, ROOM)
+        self._show(self._chosen - set(self._remote_links()))
+
+    @property
+    def omitted(self) -> list[Moment]:
+        """The calls, messages, timers and faults that are not shown. A call stands for its request and its reply."""
+        drawn = {each.cause for each in self._chosen if each.is_message}
+        bands = set(self._calls) - drawn
+        covered = {*self._chosen, *drawn.intersection(self._calls), *(call.reply for call in bands)}
+        covered |= {each for each in self._latest if _is_with_client(each) and each.root in bands}
+        kinds = (*FAULTS, "fire", "invoke")
+        return [each for each in self._latest if each not in covered and (each.is_message or each.kind in kinds)]
+
+    def _show(self, chosen: set[Moment]) -> None:
+        self._chosen = chosen
+        self.rows = self._rows(chosen)
+
+    def _offer(self, moments: Sequence[Moment], room: float) -> None:
+        """Show some more moments if all of them fit."""
+        rows = self._rows(self._chosen.union(moments))
+        has_lanes = len(lanes_of(rows)) <= max(MAX_LANES, len(lanes_of(self.rows)))
+        if has_lanes and _size(rows) <= max(room, _size(self.rows)):
+            self._show(self._chosen.union(moments))
+
+    def _remote_links(self) -> Iterator[Moment]:
+        """Yield the beginning and the end of each link fault that names only nodes outside the picture."""
+        visible = lanes_of(self.rows) | {each.callee for each in self._chosen}
+        for fault in fault_intervals(each.event for row in self.rows for each in row):
+            ends = {fault.begin.body.get(end) for end in "ab"} - {None, "any node"}
+            if fault.begin.kind == "link" and ends and not ends & visible:
+                yield from (each for each in self._chosen - self.essential if each.event in (fault.begin, fault.end))
 
     def lines_for(self, row: Row) -> int:
         """Return the number of lines that a row's label may take."""
@@ -101,6 +127,12 @@ class Selection:
         preferred = {cause for each in (self.wrong, self.focus) if each for cause in _causes(each)}
         preferred |= {each for each in self._latest if self.focus and each.cause is self.focus}
         subjects = list(mentioned(headline, self._latest, preferred))
+        if not subjects and (entry := next(filter(Phrase(headline).restates, self._latest), None)):
+            subjects = list(islice(_causes(entry), 3))
+        if ABOUT_RETRIES.search(headline):
+            keys = {_retry_key(each) for each in (*subjects, *preferred) if each.is_message}
+            repeats = [each for each in self._latest[::-1] if each.is_message and _retry_key(each) in keys]
+            subjects += [each for each in repeats if each.root.kind == "fire"][:FEW_ROWS]
         if self.wrong or not inputs:
             return subjects
         if not subjects:  # A headline that names nothing is about the last request, or about the reply to it.
@@ -113,9 +145,9 @@ class Selection:
 
     def _silence(self, headline: str) -> tuple[str, str] | None:
         if self._request.kind == "invoke" and not self._request.outcome:
-            client = self._request.event.node
-            replies = (each for each in self._latest if each.root is self._request and each.lanes[1:] == (client,))
-            return None if any(replies) else (client, "has no reply yet")
+            # A server's reply may still be on its way to a proxy.
+            is_answered = self.terms & {"answered", "replied", "returned"} and not ABOUT_SILENCE.search(headline)
+            return None if self._request.reply or is_answered else (self._request.event.node, "has no reply yet")
         node = self._anchor.event.node
         if self._request.kind == "invoke" or self._anchor is not self.focus or not ABOUT_SILENCE.search(headline):
             return None
@@ -169,6 +201,9 @@ class Selection:
         exchange = [each for each in messages[::-1] if each.root in (self._request, self._anchor.root)]
         internal = [each for each in messages if each.position < handler.position and not _is_with_client(each)]
         received = [each for each in internal if each.lanes[1] == handler.event.node][:MAX_CANDIDATES]
+        if self._request.callee and all(call.callee == handler.event.node for call in self._calls):
+            received = [each for each in received if each.kind != "drop"]  # The other nodes had no news to lose.
+        yield from [each.cause for each in self._latest if each.kind == "crash" and each in self._chosen and each.cause]
         yield from _distinct((each for each in messages if each.cause is handler), 4)
         yield from (each for each in self.chain[:4] if each.lanes[:1] != each.lanes[1:])
         yield from _distinct((each for each in exchange if each.kind == "drop" or is_rejection(each)), 4)
@@ -180,7 +215,7 @@ class Selection:
                 yield request
                 yield from _distinct((each for each in messages if each.cause is request), 1)
         yield from _distinct((each for each in self._latest if each.kind == "skew"), 1)
-        yield from requests[2:3]
+        yield from self._calls[::-1] if 0 < len(self._calls) < ROOM else requests[2:3]
         # A node that answers from its own state learned that state from earlier messages.
         if all(map(_is_with_client, exchange)) or self._request.kind != "invoke":
             yield from _distinct(sorted(received, key=self._topic.score, reverse=True), 2)
@@ -214,6 +249,8 @@ def _row_for(moment: Moment, rows: Sequence[Row]) -> Row | None:
         if row == rows[-1] == [first] and any(fault.end for fault in fault_intervals([first.event, moment.event])):
             return row
         is_alike = (first.kind, first.text, first.event.detail) == (moment.kind, moment.text, moment.event.detail)
+        if is_alike and row is rows[-1] and moment.callee and first.callee == moment.callee:
+            return row
         if (
             is_alike
             and first.lanes
@@ -238,6 +275,11 @@ def _causes(moment: Moment) -> Iterator[Moment]:
         yield cause
         timers += cause.kind == "fire"
         cause = cause.cause
+
+
+def _retry_key(message: Moment) -> tuple[str, ...]:
+    """Return what a message shares with its retries: the sender, the type and the first field."""
+    return message.event.src, message.event.type, *map(repr, islice(message.event.body.values(), 1))
 
 
 def _is_with_client(moment: Moment) -> bool:

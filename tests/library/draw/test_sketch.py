@@ -77,7 +77,7 @@ def test_polling_and_heartbeats_hide_neither_an_update_nor_a_fault(run):
     for number in range(20):
         focus = run.call("Look", "Items", number=number)
     picture = run.sketch(focus=focus, headline="n1 still has 'bread'.")
-    assert {"n1: Remove(item='bread') → Done()", "crashes and restarts"} <= labels(picture).keys()
+    assert {"To n1: Remove(item='bread') → Done()", "crashes and restarts"} <= labels(picture).keys()
     assert picture.text[-1].startswith("Not shown:")
     assert float(ET.fromstring(picture.svg).get("height")) < 270
 
@@ -130,6 +130,7 @@ def test_a_rejected_operation_is_drawn_as_a_bar_after_the_write(run, timed, bega
     run.call("Read", "Missing", key="x")
     picture = run.sketch(timed, evidence=Operation("c1", "n1", None, began, ended, "ok", timed=timed))
     assert {"Write(key='x') → Done()", "Read(key='x') → Missing() ✗", "time"} <= labels(picture).keys()
+    assert picture.svg.count(">c1<") == 1
 
 
 def test_values_stay_text_and_the_sanitizer_removes_nothing(run):
@@ -154,3 +155,30 @@ def test_many_crashes_leave_room_for_the_names_of_the_lanes(run):
         run.add("crash", f"n{number}", detail="SIGKILL")
     run.call("Read", None)
     assert {"c1", "n1", "Not shown: 19 faults"} <= labels(run.sketch()).keys()
+
+
+def test_other_requests_are_counted_and_keep_their_replies(run):
+    for amount in [*range(10, 20), 5, 5]:
+        run.call("Count", "Done", amount=amount)
+    focus = run.call("Look", "Total")
+    run.call("Enter", "Admitted")
+    del run.events[-2:]
+    text = run.sketch(focus=focus, headline="n1 accepted Enter().").text
+    assert {"To n1 (2 times): Count(amount=5) → Done()", "To n1: Enter() → Admitted() in flight"} <= set(text)
+    assert text[-1] == f"Not shown: {10 - str(text).count('amount=1')} requests"
+
+
+def test_a_short_run_is_complete_except_for_the_links_of_other_nodes(run):
+    run.add("link", body={"fault": "link1", "a": "n9", "b": "any node", "loss": 0.5})
+    for _ in range(8):
+        run.message("n1", "n2", "Beat")
+    assert run.sketch().text == (*["n1 → n2: Beat()"] * 8, "Not shown: 1 fault")
+
+
+def test_the_retries_and_the_verdict_of_a_headline_are_shown(run):
+    for _ in range(3):
+        run.message("n1", "n2", "Forward", run.add("fire", "n1", type="Retry"), id=1)
+    run.add("log", "n1", run.add("fire", "n1", type="Silence"), detail="verdict: suspect n2")
+    focus = run.heartbeats(30)
+    assert str(run.sketch(headline="n1 sent a Forward in 3 attempts.").text).count("Forward") == 3
+    assert "Silence fires" in labels(run.sketch(focus=focus, headline="n1 should have suspected n2 later."))
