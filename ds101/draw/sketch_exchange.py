@@ -177,8 +177,7 @@ class ExchangeSketch:
         top = self.bottom + 2
         is_call = moment.kind == "invoke"
         prefix = f"To {moment.callee}" if moment.callee else moment.event.node
-        if len(row) > 1:
-            prefix += f" ({len(row)} times)"
+        prefix += f" ({len(row)} times)" if len(row) > 1 else ""
         text = f"{prefix}: {moment.text}" if is_call else moment.text + ", then healed" * (len(row) > 1)
         lines = (
             call_lines(text, WIDTH - self.left - 8) if is_call else wrap(text, WIDTH - self.left - 8, FONT, 2, "bold")

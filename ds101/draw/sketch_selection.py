@@ -75,9 +75,8 @@ class Selection:
             for each in requests[:2]
             if each.text != self._request.text and values_of(headline) & values_of(each.text)
         ]
-        chosen = {*self.essential, *self._faults(), *updates}
         self.remark = None if errors or wrong else self._silence(headline)
-        self._show(chosen)
+        self._show({*self.essential, *self._faults(), *updates})
         for moment in islice(self._context(requests), MAX_CANDIDATES):
             self._offer([moment], ROOM)
         if len(omitted := self.omitted) <= MAX_CANDIDATES and sum(each.kind == "fire" for each in omitted) <= FEW_ROWS:
