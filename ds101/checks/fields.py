@@ -118,9 +118,9 @@ def format_value(value: Any) -> str:
 
 
 def format_key(key: Any) -> str:
-    """Format a key, without quotation marks if it is a string: `x` or `('a', 1)`."""
+    """Format a key, without quotation marks if it is a string that is not blank: `x` or `('a', 1)`."""
     name = unwrapped(key)
-    return truncate(str(name), 60) if isinstance(name, str) else format_value(key)
+    return truncate(str(name), 60) if isinstance(name, str) and name.strip() else format_value(key)
 
 
 def short_text(request: Any, reply: Any, outcome: str, field: str = KEY) -> str:

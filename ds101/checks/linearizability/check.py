@@ -19,6 +19,7 @@ from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import replace
 
 from ds101.checks.budget import Budget, check_budget
+from ds101.checks.fields import format_key
 from ds101.checks.linearizability.explanation import explain_impossible_read, explain_no_order, witness_picture
 from ds101.checks.linearizability.impossible_reads import find_impossible_read
 from ds101.checks.linearizability.operations import (
@@ -128,7 +129,7 @@ def _combined_result(searches: dict[Hashable, Search], culprit: Search | None, m
             else None,
         )
     key, search = undecided[0]
-    prefix = f"{key}: " if key is not None else ""
+    prefix = f"{format_key(key)}: " if key is not None else ""
     return inconclusive(
         f"{prefix}The search reached no verdict within {counted(steps, 'step')}. It placed {search.furthest:,} of "
         f"{counted(len(search.items), 'operation')}, and verified {len(searches) - len(undecided):,} of "

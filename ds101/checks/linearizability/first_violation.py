@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from ds101.checks.fields import format_key
 from ds101.checks.linearizability.operations import Item, program_order_predecessors, until
 from ds101.checks.linearizability.search import Search
 from ds101.checks.model import REFUSED, Model
@@ -39,7 +40,7 @@ class FirstViolation:
     exact: bool
 
     def __repr__(self) -> str:
-        prefix = "" if self.key is None else f"{self.key}: "
+        prefix = "" if self.key is None else f"{format_key(self.key)}: "
         return f"<{prefix}{self.operation!r} cannot be placed after {len(self.order)} others>"
 
 

@@ -74,9 +74,23 @@ def marked(shown):
     return [line.text.strip() for line in shown.code.lines if line.is_marked]
 
 
+def origins(shown):
+    return [line.text.strip() for line in shown.code.lines if line.is_origin]
+
+
+def test_an_error_is_shown_with_the_write_of_the_state_that_it_used(evidence_for):
+    assert origins(evidence_for("abs(self.total)\nself.total = None")) == ["self.total = None"]
+
+
+@pytest.mark.parametrize(("code", "expected"), [("self.total = 1\n", True), ("self.now()\n", False), ("if 1: ", False)])
+def test_a_leftover_stub_is_distinguished_from_unwritten_code(evidence_for, code, expected):
+    assert evidence_for(f"{code}raise NotYet").code.is_leftover is expected
+
+
 def test_a_reply_that_reports_state_is_shown_with_the_last_write(evidence_for):
     shown = evidence_for("self.total = request.amount")
-    assert marked(shown) == ["self.total = request.amount", "self.send(sender, Total(self.total))"]
+    assert marked(shown) == ["self.send(sender, Total(self.total))"]
+    assert origins(shown) == ["self.total = request.amount"]
     assert shown.state == (("total", "3"),)
     assert not any("docstring" in line.text for line in shown.code.lines)
 
@@ -89,7 +103,8 @@ def test_state_that_a_restart_lost_is_shown_with_the_storage(evidence_for):
         example.expect("n1", Look(), Total(5))
 
     shown = evidence_for("self.total += request.amount\nself.storage['sum'] = self.total", restarts)
-    assert "self.total = 0" in marked(shown)
+    assert "self.total = 0" in origins(shown)
+    assert "changed `total` from `5` to `0`" in shown.code.reason
     assert shown.state == (("total", "0"), ("storage['sum']", "5"))
 
 

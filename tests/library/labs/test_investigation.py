@@ -31,6 +31,7 @@ from ds101.errors import Mistake, NotYet
 from ds101.labs import check, judge
 from ds101.labs.checking.api import show_report
 from ds101.labs.checking.saved_counterexamples import IGNORE_SAVED
+from ds101.labs.reports.card.composition import card_of
 from ds101.labs.specification import Effort
 from ds101.labs.stages import ProcessStage, SimulationStage, explain_failure, investigation, pinned_steps
 from ds101.labs.stages import simulation as simulation_stage
@@ -355,7 +356,7 @@ def test_ctrl_c_ends_the_analysis_and_keeps_the_report(steps, capsys):
 def test_a_replay_says_how_to_enter_pdb(brief_analysis):
     line = judge("lab96", Overwriting).findings["monotonic"].replay
     report = judge("lab96", Overwriting, replay=line).investigated()
-    assert f"`pdb={report.debugger.leads[0].step.number}`" in report.advice()
+    assert f"`pdb={card_of(report).evidence.debugger.leads[0].step.number}`" in report.advice()
 
 
 def after_acks(number):

@@ -25,8 +25,11 @@ MAX_HEADLINE_LENGTH = 170  # A longer account of a run becomes the detail, below
 LOCATION = re.compile(r"\s*[^:]+, line (?P<number>\d+)(, in [\w.<>]+)?(:  .*)?")  # as `format_location` writes it
 # These additions to a message name a trial's settings or an event. Any other sentence may be the one that matters.
 ADDITION = re.compile(r"(?<=\.) (?=\([A-Z_]+ = |\S+ sent the rejected reply)")
+OUTCOME = re.compile(r"(?<=\.) ([^.]*(, but|was still|were still) [^.]*\.)(?= |$)")  # the sentence about the failure
 # A stub's docstring describes the finished method.
 ONLY_THIS_STEP = "Replace its `raise NotYet`. For now, write only what this step needs."
+LEFTOVER = "Delete the leftover `raise NotYet`."
+IF_UNFINISHED = "If the function is not finished yet, write the rest in place of that line."
 FIX_ERROR_FIRST = "Fix this error first. It can make other steps fail too."
 FULL_POINTS_ANYWAY = "This task has full points anyway. Steps are not graded, and can be wrong about an unusual design."
 POINTS_CAN_FALL = "Points can fall until all steps work."
@@ -51,7 +54,7 @@ def step_card(lab: Lab, climb: Climb) -> Card:
     if result.to_do:
         headline = f"{'Next, write' if climb.working else 'Begin by writing'} `{result.headline}`."
         what = Section("What to write", step.description or f"{step.title}.")
-        return replace(card, headline=headline, hint=ONLY_THIS_STEP, lists_steps=True, sections=(what,))
+        return _or_leftover(replace(card, headline=headline, hint=ONLY_THIS_STEP, lists_steps=True, sections=(what,)))
     hint = FIX_ERROR_FIRST if isinstance(result.evidence, Crash) else step.description
     return _with_message(replace(card, hint="" if result.brief else hint), result.headline)
 
@@ -92,7 +95,7 @@ def footer_of(report: ReportContent, card: Card | None = None, standing: Standin
     if standing and not (card and card.score):
         notes = notes or standing.lines[:1]
         more += [Section("Your points", standing.lines[0]), Section("To submit", standing.submission)]
-    sections = tuple(section for section in more if section.text)
+    sections = tuple(section for section in more if section.text and not (card and section in card.sections))
     return Footer("Replay of one run" if report.replayed else points, rows, " ".join(notes), sections)
 
 
@@ -138,14 +141,13 @@ def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
     if report.outcome:
         card = replace(card, label="Replay", subject=f"{prop.display_name} ({report.outcome.value})")
     if report.outcome is ReplayOutcome.NOT_BROKEN:
-        return replace(
-            card, status=Status.OPEN, headline="This run did not break the property.", detail=result.headline
-        )
+        headline = "This run did not break the property."
+        return replace(card, status=Status.OPEN, headline=headline, detail=result.headline)
     card = _with_message(card, result.headline or result.title)
     if report.outcome is ReplayOutcome.NOT_APPLICABLE:
         return replace(card, status=Status.OPEN)
     if result.to_do or result.brief:
-        return card
+        return _or_leftover(card)
     if result.verdict is Verdict.INCONCLUSIVE:
         return replace(card, label="Inconclusive", hint=result.title, properties=_property_rows(report))
     card = replace(card, hint=result.hint)
@@ -154,9 +156,16 @@ def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
     if prop.title in report.ruled_out:
         return replace(card, label="Lab rule", subject="", detail=f"{card.detail} {result.first_line}".strip())
     denial = result.rule.denial if result.rule else result.denial
+    if not denial and len(card.headline) > MAX_HEADLINE_LENGTH and (outcome := OUTCOME.search(card.headline)):
+        card = replace(card, headline=outcome[1], detail=f"{card.headline.removesuffix(outcome[0])} {card.detail}")
     if denial or len(card.headline) > max(MAX_HEADLINE_LENGTH, len(result.title)):
         return replace(card, headline=result.title, detail=f"{card.headline} {card.detail}".strip())
-    return replace(card, detail=f"{card.detail} Required: {result.first_line}".strip())
+    return replace(card, detail=f"{card.detail.strip()} Required: {result.first_line}".strip())
+
+
+def _or_leftover(card: Card) -> Card:
+    code = card.evidence.code
+    return replace(card, headline=LEFTOVER, hint=IF_UNFINISHED) if code and code.is_leftover else card
 
 
 def _success_card(card: Card, report: ReportContent, standing: Standing | None) -> Card:
@@ -166,9 +175,8 @@ def _success_card(card: Card, report: ReportContent, standing: Standing | None) 
         sections.append(Section("Practice score", report.practice_note))
     elif standing:
         more_seeds = report.calls(report.asked[-1]).check(seeds=5)
-        sections.append(
-            Section("To be sure", "Grading uses other seeds. To try more, run this in a new cell:", more_seeds)
-        )
+        advice = "Grading uses other seeds. To try more, run this in a new cell:"
+        sections.append(Section("To be sure", advice, more_seeds))
     if standing:
         sections.append(Section("To submit", standing.submission))
     return replace(

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
+from string import ascii_uppercase
 
 from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, Lead, Recording, Step
@@ -15,14 +16,7 @@ from ds101.draw.sketch import sketch
 from ds101.event import base_name
 from ds101.labs.ladders.climb import Climb
 from ds101.labs.ladders.repetition import record_next_step
-from ds101.labs.reports.card.excerpts import (
-    definitions,
-    function_at,
-    listing,
-    names_in,
-    text_at,
-    window,
-)
+from ds101.labs.reports.card.excerpts import definitions, function_at, is_leftover, listing, names_in, text_at, window
 from ds101.labs.reports.card.focus import Focus, advice_of, faulty_line, focus_of_leads, focus_of_step
 from ds101.labs.reports.card.model import Evidence, Excerpt
 from ds101.labs.reports.card.relevance import lines_to_show, most_related
@@ -33,6 +27,7 @@ from ds101.text import duration, plain, truncate
 from ds101.trace import Trace
 
 YOUR_CODE, LEAD = "Your code", "A place to look"
+SHOWN = "The card shows this event."
 MAX_PRINTED = 40  # lines
 MAX_VALUE = 2_000  # In characters. The debugger has the rest.
 LONG_VALUE = 120  # characters
@@ -62,11 +57,15 @@ def graded_evidence(result: CheckResult, debugger: Debugger | None, parts: Parts
     """
     try:
         if debugger is None or not debugger.recording.steps:
-            return replace(
-                _unrecorded(result, parts or {}, result.trace.whole if result.trace else None), debugger=debugger
-            )
+            trace = result.trace.whole if result.trace else None
+            return replace(_unrecorded(result, parts or {}, trace), debugger=debugger)
         focus = focus_of_leads(debugger, result)
         others = [lead for lead in debugger.leads if focus is None or lead.step is not focus.step]
+        if focus and all(lead.step is not focus.step for lead in debugger.leads[:1]):
+            # A debugger opens at its first lead. The letters stay as they are in the whole report.
+            added = Lead(ascii_uppercase[len(others)], focus.step, focus.reason or SHOWN)
+            shown = next((lead for lead in debugger.leads if lead.step is focus.step), added)
+            debugger = Debugger(debugger.recording, [shown, *others], headline=debugger.headline)
         headings = tuple(f"{lead.label}. Event {lead.step.number}: {_event_of(lead.step)}" for lead in others)
         return replace(_recorded(result, debugger, focus, parts or {}), other_leads=headings)
     except Exception as error:  # The verdict must stand.
@@ -87,11 +86,9 @@ def shortened(exchange: Sequence[str]) -> tuple[str, ...]:
     kept: list[str] = []
     for _, group in groupby(lines, lambda line: re.sub(r"\b\d+", "", line)):
         series = list(group)
-        kept += (
-            series
-            if len(series) <= MAX_SIMILAR
-            else [*series[:2], f"… ({len(series) - 4} similar lines)", *series[-2:]]
-        )
+        if len(series) > MAX_SIMILAR:
+            series[2:-2] = [f"… ({len(series) - 4} similar lines)"]
+        kept += series
     return tuple(kept)
 
 
@@ -104,7 +101,8 @@ def _of_step(climb: Climb, result: CheckResult) -> Evidence:
     # The task's own part comes last.
     parts = dict(sorted(climb.parts.items(), key=lambda item: item[0] == climb.ladder.part))
     printed = climb.example.printed() if climb.example else None
-    result = replace(result, printed=(printed or None) if result.to_do else printed)
+    if printed or not result.to_do:
+        result = replace(result, printed=printed)
     if result.trace is None or result.to_do:
         return _unrecorded(result, parts)
     step = climb.ladder.steps[climb.next_index]
@@ -115,7 +113,7 @@ def _of_step(climb: Climb, result: CheckResult) -> Evidence:
         return replace(evidence, note=note, debugger=Debugger(recording, headline=result.headline))
     focus = focus_of_step(recording, result)
     places = (focus, *focus.origins) if focus else ()
-    reasons = {place.step.number: (place.step, place.reason or "The card shows this event.") for place in places}
+    reasons = {place.step.number: (place.step, place.reason or SHOWN) for place in places}
     leads = [Lead(label, *reason) for label, reason in zip("ABC", reasons.values(), strict=False)]
     return _recorded(result, Debugger(recording, leads, headline=result.headline), focus, parts)
 
@@ -133,12 +131,13 @@ def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, part
         return replace(evidence, code=_static_code(result, parts))
     places, step = focus.places, focus.step
     part = next(reversed(list(parts)), "")
-    lines = (
-        window(focus.line)
-        if faulty_line(result)
-        else lines_to_show(recording, focus, f"{result.headline} {advice_of(result)}", part)
-    )
-    ran = {line for place in places for line in place.step.lines}
+    if faulty_line(result):
+        writes = [line for origin in focus.origins for line in window(origin.line, 4)]
+        lines = sorted({*window(focus.line), *writes}, key=lambda line: (line.file != focus.line.file, line))
+    else:
+        lines = lines_to_show(recording, focus, f"{result.headline} {advice_of(result)}", part)
+    ran = {line for origin in focus.origins for line in origin.step.lines} - set(function_at(focus.line))
+    ran.update(step.lines)
     # In a function that these events did not call, a line counts as skipped only if the whole run skipped it.
     elsewhere = {line for function in map(function_at, lines) if ran.isdisjoint(function) for line in function}
     ran |= {line for each in recording.steps for line in each.lines if line in elsewhere}
@@ -153,6 +152,8 @@ def _recorded(result: CheckResult, debugger: Debugger, focus: Focus | None, part
     legend = " (before → after)" if step.attributes or step.storage else ""
     state = list(_state(recording, focus, names_in([focus.line, *lines, *step.lines])))
     state.sort(key=lambda entry: len(entry[1]) > LONG_VALUE)  # A long value would push the others out of view.
+    if step.event.body and step.trigger:  # It comes last, because the picture has it too.
+        state.append(("timer" if step.event.kind == "fire" else "message", truncate(step.trigger, MAX_VALUE)))
     return replace(
         evidence,
         code=code if text_at(focus.line) else None,
@@ -180,18 +181,14 @@ def _with_output(evidence: Evidence, printed: Sequence[tuple[str, str]] | None) 
 
 def _event_of(step: Step) -> str:
     event = step.event
-    actions = {
-        "deliver": f"received `{event.type}` from {base_name(event.src)}",
-        "fire": f"handled the timer `{event.type}`",
-    }
+    source = base_name(event.src)
+    actions = {"deliver": f"received `{event.type}` from {source}", "fire": f"handled the timer `{event.type}`"}
     return f"{event.node} {actions.get(event.kind, f'{event.kind}ed')}"
 
 
 def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Yield the message or timer, and the attributes and storage that the code uses or changes."""
+    """Yield the attributes and storage that the code uses or changes."""
     step = focus.step
-    if step.event.body and step.trigger:
-        yield "timer" if step.event.kind == "fire" else "message", truncate(step.trigger, MAX_VALUE)
     values: dict[str, list[str | None]] = {}
     for earlier in recording.steps:
         if earlier.event.node == step.event.node and earlier.number <= step.number:
@@ -200,7 +197,10 @@ def _state(recording: Recording, focus: Focus, names: Sequence[str]) -> Iterator
     has_restarted = any(place.step.event.kind == "restart" for place in focus.places)
     stored = [name for name in values if name.startswith("storage[")]
     uses_storage = "storage" in names or has_restarted
-    for name in dict.fromkeys((*names, *step.attributes, *(stored if uses_storage else ()))):
+    shown = [*names, *step.attributes]
+    if uses_storage:
+        shown += stored
+    for name in dict.fromkeys(shown):
         if any(values.get(name, ())):
             yield name, " → ".join(truncate(value or "(not set)", MAX_VALUE) for value in values[name])
     if uses_storage and not stored:
@@ -219,31 +219,35 @@ def _static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     """Show the line of an error, the stub to write, or else the function that the failure is about."""
     functions = definitions(parts)
     title = YOUR_CODE
+    part = next(reversed(list(parts)), "")
     lines: list[Line] = []
     marked: list[Line] = []
     if result.to_do:
         names = [name for name in re.findall(r"\w+(?:\.\w+)*", result.headline) if name in functions]
-        lines = function_at(functions[names[0]], with_docstring=True) if names else []
+        if names:
+            lines = function_at(functions[names[0]], with_docstring=True)
         marked = [line for line in lines if text_at(line).lstrip().startswith("raise NotYet")]
     elif line := faulty_line(result):
         lines, marked = window(line), [line]
-        task = functions.get(next(reversed(list(parts)), ""))
+        task = functions.get(part)
         if task and task not in lines and text_at(line).lstrip().startswith("raise "):
             lines = [*window(line, 3), *function_at(task)]  # The task's function may have had to catch the exception.
     elif result.trace is not None:
         title = LEAD
-        suspects = _flooding(result.trace, functions.values()) if result.rule == NO_FLOOD else []
-        lines = suspects or most_related(
-            functions.values(), " ".join((result.headline, *result.steps[-1:], advice_of(result)))
-        )
+        if result.rule == NO_FLOOD:
+            lines = _flooding(result.trace, functions.values())
+        problem = " ".join((result.headline, *result.steps[-1:], advice_of(result)))
+        lines = lines or most_related(functions.values(), problem)
     elif parts:
         calls = re.findall(r"(\w+)\(", " ".join((*result.steps, result.headline)))
-        own = definitions(dict([list(parts.items())[-1]]))
+        own = definitions({part: parts[part]})
         known = [*own.items(), *functions.items()]
         called = [line for call in reversed(calls) for name, line in known if name.rpartition(".")[2] == call]
-        for definition in dict.fromkeys((*called[:1], *own.values())):
-            function = function_at(definition)
-            lines += function if not lines or len(lines) + len(function) <= MAX_PLAIN_LINES else []
+        for function in map(function_at, dict.fromkeys((*called[:1], *own.values()))):
+            if not lines or len(lines) + len(function) <= MAX_PLAIN_LINES:
+                lines += function
+        lines.sort()
     if not any(map(text_at, lines)):
         return None
-    return Excerpt(title, cell_of(lines[0].file), tuple(listing(lines, marked)))
+    leftover = result.to_do and any(map(is_leftover, marked))
+    return Excerpt(title, cell_of(lines[0].file), tuple(listing(lines, marked)), is_leftover=leftover)

@@ -19,7 +19,7 @@ from ds101.model.source_location import cell_of
 from ds101.model.student_state import is_own_code
 from ds101.text import plain
 
-MAX_LINES = 9
+MAX_LINES = 13
 
 
 def text_at(line: Line) -> str:
@@ -59,13 +59,23 @@ def class_at(line: Line) -> str:
     return next((node.name for node in _enclosing(line) if isinstance(node, ast.ClassDef)), "")
 
 
-def listing(lines: Sequence[Line], marked: Collection[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
-    """Yield numbered lines, with an ellipsis wherever code is left out. Without `ran`, no line counts as skipped."""
+def is_leftover(line: Line) -> bool:
+    """Return whether an unconditional `raise NotYet` is beside written code. A stub may already call a helper."""
+    match _enclosing(line):
+        case [*_, ast.FunctionDef(body=body), ast.Raise()]:
+            acts = any(re.match(r"self\.(send|broadcast|set_timer)\(", ast.unparse(each)) for each in body)
+            return acts or not all(isinstance(each, ast.Expr | ast.Raise) for each in body)
+    return False
+
+
+def listing(lines: Sequence[Line], marked: Sequence[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
+    """Yield numbered lines and ellipses. All marks but the last are origins. Without `ran`, no line is skipped."""
     dedented = dedent("\n".join(map(text_at, lines))).split("\n")
     for previous, line, text in zip([*lines[:1], *lines], lines, dedented, strict=False):
         if previous.file != line.file:
             yield CodeLine(None, f"… {cell_of(line.file)}")
-        yield CodeLine(line.number, text, line in marked, bool(ran) and _was_skipped(line, ran))
+        was_skipped = bool(ran) and _was_skipped(line, ran)
+        yield CodeLine(line.number, text, line in marked[-1:], was_skipped, is_origin=line in marked[:-1])
         following = [other for other in function_at(line) if other > line]
         if following and following[0] not in lines:
             yield CodeLine(None, "…")

@@ -15,9 +15,12 @@ from ds101.debugger import Debugger, Recording, Step
 from ds101.debugger.analysis import EARLIER, LAST, LATEST
 from ds101.debugger.line_tracer import Line
 from ds101.errors import Crash, CrashKind
-from ds101.event import Event
+from ds101.event import Event, base_name
 from ds101.labs.reports.card.excerpts import function_at, names_in, text_at
+from ds101.text import truncate
 
+SHORT_VALUE = 24  # characters
+CONDITION = re.compile(r"\s*(el)?if ")
 MUTATORS = "add|append|extend|update|pop|remove|discard|setdefault|clear"
 # What follows the name of an attribute that is assigned or modified, possibly through an index or in a tuple.
 WRITE = rf"(\[.*\])*(\.\w+)?\s*([-+|&]?=(?!=)|[:,][^(]* = |\.({MUTATORS})\()"
@@ -33,7 +36,7 @@ class Focus(NamedTuple):
         reason: Why it was chosen.
         is_certain: Whether the line did what the headline says, as opposed to being a lead.
         wrong: The ID of the send that was rejected.
-        origins: The earlier executions that wrote or lost the state which this one used.
+        origins: The other executions that wrote or lost the state which this one used.
     """
 
     step: Step
@@ -61,9 +64,8 @@ def focus_of_step(recording: Recording, result: CheckResult) -> Focus | None:
         return None
     if focus := _error(recording, result):
         return focus
-    focus = _last_request(recording, result) or _most_relevant(
-        steps, result.headline, " ".join(result.steps[-2:]), result.hint
-    )
+    ending = " ".join(result.steps[-2:])
+    focus = _last_request(recording, result) or _most_relevant(steps, result.headline, ending, result.hint)
     return _with_origins(steps, focus)
 
 
@@ -78,9 +80,8 @@ def focus_of_leads(debugger: Debugger, result: CheckResult) -> Focus | None:
     if lead.reason in (LATEST, LAST, EARLIER):  # Nothing speaks for this lead, which may be any heartbeat.
         until = max(each.step.number for each in debugger.leads)
         focus = _sender(recording, reply.id, is_wrong=True) if reply else None
-        focus = focus or _most_relevant(
-            [step for step in steps if step.number <= until], result.headline, result.first_line, result.hint
-        )
+        candidates = [step for step in steps if step.number <= until]
+        focus = focus or _most_relevant(candidates, result.headline, result.first_line, result.hint)
         return _with_origins(steps, focus)
     named = (send.line for send in lead.step.sends if send.event == reply or send.event.type in _words(result.headline))
     line = next(named, None) or _key_line(lead.step, _words(lead.reason) & _changed(lead.step))
@@ -94,7 +95,12 @@ def _error(recording: Recording, result: CheckResult) -> Focus | None:
     if line := faulty_line(result):
         ran = [step for step in recording.steps if line in step.lines]
         raised = [step for step in ran if step.event.id == failed]
-        return Focus((raised or ran)[-1], line, is_certain=True) if ran else None
+        if not raised:
+            return Focus(ran[-1], line, is_certain=True) if ran else None
+        step = raised[-1]
+        earlier = [each for each in _same_node(recording.steps, step) if each.number < step.number]
+        used = names_in([line, *(each for each in function_at(line) if each in step.lines)])
+        return Focus(step, line, is_certain=True, origins=_last_write(earlier, used))
     delivery = next((event for event in recording.trace if event.id == failed and event.kind == "deliver"), None)
     return _sender(recording, delivery.cause or "", is_wrong=True) if delivery else None
 
@@ -113,7 +119,8 @@ def _sender(recording: Recording, send_id: str, *, is_wrong: bool) -> Focus | No
         for event, line in step.sends:
             if event.id == send_id and step.lines:
                 reason = f"Line {line.number} sent the `{event.type}`." if line else ""
-                return Focus(step, line or _key_line(step), reason, is_wrong and bool(line), send_id * is_wrong)
+                wrong = send_id if is_wrong else ""
+                return Focus(step, line or _key_line(step), reason, is_wrong and bool(line), wrong)
     return None
 
 
@@ -136,7 +143,9 @@ def _last_request(recording: Recording, result: CheckResult) -> Focus | None:
     replies = [send for send in sends if send.dst == request.src and (is_call or send.id in effects)]
     shown = [send for send in replies if send.type in _words(last_line.rpartition("→")[2])]
     named = [send for send in sends if send.id in effects and send.type in _words(result.headline)]
-    for send in shown if is_call else [*(send for send in shown if send in named), *named, *shown]:
+    both = [send for send in shown if send in named]
+    candidates = shown if is_call else [*both, *named, *shown]
+    for send in candidates:
         is_criticized = re.search(rf"(?i){re.escape(send.type)}|repl[yi]|answer", result.headline)
         if focus := _sender(recording, send.id, is_wrong=send in shown and bool(is_call or is_criticized)):
             return focus
@@ -145,7 +154,7 @@ def _last_request(recording: Recording, result: CheckResult) -> Focus | None:
         return None
     is_unanswered = "no reply" in last_line or (not replies and "should have sent" in result.headline)
     step = chain[-1] if is_unanswered else chain[0]
-    reason = f"The `{request.type}` led to line {_last_line(step).number}, but to no reply." if is_unanswered else ""
+    reason = f"The `{request.type}` got as far as line {_last_line(step).number}." if is_unanswered else ""
     # The first handler may have failed to set a timer.
     origins = () if step.lines == chain[0].lines else (Focus(chain[0], _last_line(chain[0])),)
     return Focus(step, _last_line(step), reason, origins=origins)
@@ -171,13 +180,14 @@ def _most_relevant(steps: Sequence[Step], headline: str, *context: str) -> Focus
     """Choose the latest execution among those whose messages and timers these sentences mention most."""
     vocabularies = [_words(text.lower()) for text in (headline, *context)]
     nodes = [word for word in re.findall(r"\w+", headline) if any(step.event.node == word for step in steps)]
+    from_peer = _novel(step for step in steps if base_name(step.event.src) in _words(headline) - {step.event.node})
 
-    def relevance(step: Step) -> tuple[int, bool, int]:
+    def relevance(step: Step) -> tuple[int, bool, bool, int]:
         trigger = step.event.type.lower() or step.event.kind
         mentions = sum((trigger in words) + bool(_created(step).keys() & words) for words in vocabularies)
-        return mentions, step.event.node in nodes[:1], step.number
+        return mentions, step.event.node in nodes[:1], step in from_peer, step.number
 
-    step = max(_novel(steps), key=relevance)
+    step = max([*_novel(steps), *from_peer], key=relevance)
     named = (line for words in vocabularies for name, line in _created(step).items() if name in words)
     return Focus(step, next(named, None) or _key_line(step))
 
@@ -189,43 +199,52 @@ def _created(step: Step) -> dict[str, Line | None]:
 
 
 def _with_origins(steps: Sequence[Step], focus: Focus) -> Focus:
-    """Add the restart that lost the state which a handler used, or the last write to the state that it only reports."""
-    node = focus.step.event.node
-    earlier = [step for step in steps if step.number <= focus.step.number and step.event.node == node]
+    """Add the restart that lost a handler's state, or the last write to the state that it only tests or reports."""
+    own = _same_node(steps, focus.step)
+    earlier = [step for step in own if step.number <= focus.step.number]
     used = names_in([focus.line, *focus.step.lines])
-    for restart in [step for step in earlier if step.event.kind == "restart"][-1:]:
-        if lost := [name for name in used if name in restart.attributes]:
-            loss = Focus(restart, _key_line(restart, lost[:1]), f"The restart of {node} changed `{lost[0]}`.")
-            writes = _last_write([step for step in earlier if step.number < restart.number], lost[:1])
-            return focus._replace(origins=(*writes, loss))
-    if focus.origins or _changed(focus.step):
-        return focus
-    # An initial value is rarely what went wrong.
-    return focus._replace(origins=_last_write([step for step in earlier if step.event.kind != "start"], used))
+    restart = next((step for step in reversed(earlier) if step.event.kind == "restart"), None)
+    if restart and (lost := [name for name in used if name in restart.attributes]):
+        old, new = (truncate(value or "(not set)", SHORT_VALUE) for value in restart.attributes[lost[0]])
+        reason = f"The restart of {restart.event.node} changed `{lost[0]}` from `{old}` to `{new}`."
+        writes = _last_write([step for step in earlier if step.number < restart.number], lost[:1])
+        return focus._replace(origins=(*writes, Focus(restart, _key_line(restart, lost[:1]), reason)))
+    ending = [focus.line, *focus.step.lines[-1:]]
+    tested = names_in([line for line in ending if CONDITION.match(text_at(line))])
+    origins = focus.origins or _last_write(earlier, tested) or _last_write(own, tested, "later")
+    if not origins and not _changed(focus.step):
+        origins = _last_write(earlier, used)
+    return focus._replace(origins=origins)
 
 
-def _last_write(steps: Sequence[Step], names: Sequence[str]) -> tuple[Focus, ...]:
+def _same_node(steps: Sequence[Step], step: Step) -> list[Step]:
+    """Return the executions on a step's node, except its first start. An initial value is rarely what went wrong."""
+    return [each for each in steps if each.event.node == step.event.node and each.event.kind != "start"]
+
+
+def _last_write(steps: Sequence[Step], names: Sequence[str], when: str = "last") -> tuple[Focus, ...]:
     for step in reversed(steps):
         if written := [name for name in names if name in _changed(step) and name in names_in(step.lines)]:
             event = f"`{step.event.type}`" if step.trigger else "`start`"
             line = _key_line(step, written)
             name = next(name for name in names_in([line]) if name in written)
-            return (Focus(step, line, f"Line {line.number} last wrote `{name}`, on {event}."),)
+            return (Focus(step, line, f"Line {line.number} {when} wrote `{name}`, on {event}."),)
     return ()
 
 
 def _changed(step: Step) -> set[str]:
-    return {*step.attributes, *(["storage"] if step.storage else [])}
+    return {*step.attributes, "storage"} if step.storage else set(step.attributes)
 
 
 def _key_line(step: Step, names: Collection[str] = ()) -> Line:
     """Return the last line that wrote one of some attributes, by default the changed ones, or else the last line."""
-    if not names and text_at(_last_line(step)).lstrip().startswith(("if ", "elif ")):
+    if not names and CONDITION.match(text_at(_last_line(step))):
         return _last_line(step)  # This condition was false, and ended the handler.
     attribute = rf"\bself\.({'|'.join(map(re.escape, names or step.attributes))})\b"
     writes = [line for line in step.lines if re.search(attribute + WRITE, text_at(line))]
     mentions = [line for line in step.lines if set(names) & set(names_in([line]))]
-    return (writes or mentions or [_last_line(step)])[-1]
+    in_handler = [line for line in writes if names and line in function_at(step.lines[0])]
+    return (in_handler or writes or mentions or [_last_line(step)])[-1]
 
 
 def _last_line(step: Step) -> Line:

@@ -6,16 +6,7 @@ from collections.abc import Sequence
 from html import escape
 
 from ds101.checks.render import with_code
-from ds101.labs.reports.card.markup import (
-    div,
-    element,
-    highlighted,
-    script,
-    scrolling,
-    separated,
-    span,
-    style_element,
-)
+from ds101.labs.reports.card.markup import div, element, highlighted, script, scrolling, separated, span, style_element
 from ds101.labs.reports.card.model import (
     Card,
     CodeLine,
@@ -104,6 +95,8 @@ def _overview(card: Card) -> str:
     words = [div("row", escape(line)) for line in evidence.run]
     # The words of a step's run have facts that its picture lacks, such as the settings.
     is_repetition = evidence.svg and not any(step.is_current for step in card.steps)
+    if evidence.svg and words and not is_repetition:
+        words = [scrolling("tail", "This run", div("", *words))]
     leads = [div("quiet", with_code(lead)) for lead in evidence.other_leads]
     return scrolling(
         "pane",
@@ -157,15 +150,14 @@ def _property(row: PropertyRow, *, is_brief: bool) -> str:
 
 
 def _section(section: Section) -> str:
-    return div(
-        "block", _caption(section.title), div("text", with_code(section.text)), div("call", escape(section.call))
-    )
+    text = div("text", with_code(section.text))
+    return div("block", _caption(section.title), text, div("call", escape(section.call)))
 
 
 def _code(excerpt: Excerpt) -> str:
     caption = _caption(excerpt.title, excerpt.event, excerpt.source)
     listing = scrolling("listing", excerpt.title, *map(_line, excerpt.lines))
-    legend = " <i>Gray lines did not run.</i>" if any(line.was_skipped for line in excerpt.lines) else ""
+    legend = " <i>Gray lines did not run in this event.</i>" if any(line.was_skipped for line in excerpt.lines) else ""
     return div("block code", caption, listing, div("reason", with_code(excerpt.reason), legend))
 
 
@@ -176,8 +168,10 @@ def _line(line: CodeLine) -> str:
     names = "line function" if line.text.startswith("def ") else "line"
     if line.is_marked:
         return div(f"{names} marked", content, role="group", aria_label="Marked line")
+    if line.is_origin:
+        return div(f"{names} origin", content, role="group", aria_label="Related line")
     if line.was_skipped:
-        return div(f"{names} skipped", content, role="group", title="This line did not run.")
+        return div(f"{names} skipped", content, role="group", title="This line did not run in this event.")
     return div(names, content)
 
 
@@ -196,7 +190,7 @@ def _printed(evidence: Evidence) -> str:
         amount = f"last {len(rows)} of {len(rows) + evidence.unprinted:,} lines"
     else:
         amount = counted(len(rows), "line") if rows else NOTHING_PRINTED
-    return div("block printed", _caption("Printed", amount), scrolling("", "Printed", div("", *rows)))
+    return div("block printed", _caption("Printed", amount), scrolling("tail", "Printed", div("", *rows)))
 
 
 def _caption(title: str, text: str = "", place: str = "") -> str:

@@ -20,12 +20,13 @@ class Status(Enum):
 
 
 class CodeLine(NamedTuple):
-    """A line of the student's code. An ellipsis has no number."""
+    """A line of the student's code. An ellipsis has no number. An origin led to the marked line in another event."""
 
     number: int | None
     text: str
     is_marked: bool = False
     was_skipped: bool = False
+    is_origin: bool = False
 
 
 @dataclass(frozen=True)
@@ -38,6 +39,7 @@ class Excerpt:
         lines: The lines, without their common indentation.
         event: What made them run, such as "n4 received `Kept` from n5".
         reason: Why these lines were chosen.
+        is_leftover: Whether the marked line is a `raise NotYet` in a function that has been written.
     """
 
     title: str
@@ -45,6 +47,7 @@ class Excerpt:
     lines: tuple[CodeLine, ...]
     event: str = ""
     reason: str = ""
+    is_leftover: bool = False
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence
+from itertools import product
 from math import sqrt
 
 from ds101.debugger import Recording
@@ -18,6 +19,7 @@ from ds101.labs.reports.card.focus import Focus
 
 MAX_LINES = 10
 MAX_LINES_ABOVE_OUTPUT = 7  # What the student has printed must stay in view.
+MAX_ROWS, ROW_LENGTH = 13, 58  # The room beside the picture. A long line takes several rows.
 MAX_FUNCTIONS = 3
 BLOCK = 4  # The number of lines with which a function without a marked line is first shown.
 STEM = 5  # The number of letters in which two words must agree.
@@ -49,6 +51,10 @@ def lines_to_show(recording: Recording, focus: Focus, problem: str, part: str) -
         if not candidates:
             break
         chosen |= max(candidates, key=gain)
+    for origin, length in product(focus.origins, range(BLOCK, MAX_LINES)):
+        extended = chosen.union(window(origin.line, length))
+        if size == MAX_LINES and sum(1 + len(text_at(line)) // ROW_LENGTH for line in extended) <= MAX_ROWS:
+            chosen = extended
     # An ellipsis would take as much room as the single line that it stands for.
     chosen |= {other for line in chosen for other in _neighbors(line) if chosen.issuperset(_neighbors(other))}
     return sorted(chosen, key=lambda line: (line.file != focus.line.file, line))

@@ -92,7 +92,7 @@ def _evidence_lines(evidence: Evidence) -> Iterator[str]:
 
 def _near_marks(lines: Sequence[CodeLine]) -> Sequence[CodeLine]:
     """Return the marked lines and their neighbors, most of which precede them. A terminal has only one column."""
-    marks = [line.number for line in lines if line.is_marked and line.number]
+    marks = [line.number for line in lines if (line.is_marked or line.is_origin) and line.number]
     if not marks:
         return lines
     distances = {
@@ -137,7 +137,7 @@ def _options(report: ReportContent, card: Card | None) -> str:
         options.append(f"{calls.options(replay=LAST)} to repeat only this run")
     if card.evidence.debugger and report.command:
         options.append(f"{calls.options(debugger='run.html')} for the debugger")
-    if report.step_for_pdb:
+    if report.step_for_pdb and not report.shown_climb:
         options.append(f"{calls.options(pdb=report.step_for_pdb)} to stop in pdb")
     if report.from_saved:
         options.append(f"{calls.options(fresh=True)} to search again")
