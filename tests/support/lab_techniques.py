@@ -22,7 +22,7 @@ class Technique(NamedTuple):
         tasks, experiment, _ = reference_source(self.lab).partition("# ## Experiment")
         assert experiment
         source = f"{tasks}\n# %%\nfrom ds101 import Message, Timer\n{self.code}"
-        return parts_of(self.lab, source, self.name)
+        return parts_of(self.lab, source, "solution.py")
 
     def __repr__(self):
         return f"{self.lab}, {self.name}"
