@@ -74,6 +74,18 @@ def marked(shown):
     return [line.text.strip() for line in shown.code.lines if line.is_marked]
 
 
+def test_the_event_at_the_time_that_the_headline_names_is_shown(evidence_for):
+    def blames_the_second(example):
+        """Add the amounts."""
+        for amount in 2, 3, 4:
+            example.send("n2", "n1", Add(amount), wait=1.0)
+        example.note("The total is audited.")
+        example.fail("At 1.00 s, n1 miscounted.")
+
+    shown = evidence_for("self.total += request.amount", blames_the_second)
+    assert dict(shown.state)["message"] == "Add(amount=3)"
+
+
 def origins(shown):
     return [line.text.strip() for line in shown.code.lines if line.is_origin]
 

@@ -9,6 +9,7 @@ import warnings
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import lru_cache
+from itertools import groupby
 from textwrap import dedent
 from types import FunctionType
 
@@ -70,7 +71,7 @@ def is_leftover(line: Line) -> bool:
 
 def listing(lines: Sequence[Line], marked: Sequence[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
     """Yield numbered lines and ellipses. All marks but the last are origins. Without `ran`, no line is skipped."""
-    dedented = dedent("\n".join(map(text_at, lines))).split("\n")
+    dedented = _dedented(lines)
     for previous, line, text in zip([*lines[:1], *lines], lines, dedented, strict=False):
         if previous.file != line.file:
             yield CodeLine(None, f"… {cell_of(line.file)}")
@@ -79,6 +80,12 @@ def listing(lines: Sequence[Line], marked: Sequence[Line] = (), ran: Collection[
         following = [other for other in function_at(line) if other > line]
         if following and following[0] not in lines:
             yield CodeLine(None, "…")
+
+
+def _dedented(lines: Sequence[Line]) -> Iterator[str]:
+    """Dedent the lines of each class separately, so that a method never seems to be inside a function above it."""
+    for _, group in groupby(lines, class_at):
+        yield from dedent("\n".join(map(text_at, group))).split("\n")
 
 
 def definitions(parts: Parts) -> dict[str, Line]:

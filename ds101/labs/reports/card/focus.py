@@ -24,6 +24,7 @@ CONDITION = re.compile(r"\s*(el)?if ")
 MUTATORS = "add|append|extend|update|pop|remove|discard|setdefault|clear"
 # What follows the name of an attribute that is assigned or modified, possibly through an index or in a tuple.
 WRITE = rf"(\[.*\])*(\.\w+)?\s*([-+|&]?=(?!=)|[:,][^(]* = |\.({MUTATORS})\()"
+NAMED_TIME = re.compile(r"\b[Aa]t (?P<seconds>\d+\.(?P<decimals>\d{2,})) s\b")
 OUTPUT = re.compile(r"\s*(print|self\.log|logg\w+\.\w+)\(")
 
 
@@ -187,9 +188,19 @@ def _most_relevant(steps: Sequence[Step], headline: str, *context: str) -> Focus
         mentions = sum((trigger in words) + bool(_created(step).keys() & words) for words in vocabularies)
         return mentions, step.event.node in nodes[:1], step in from_peer, step.number
 
-    step = max([*_novel(steps), *from_peer], key=relevance)
+    at_named_time = [step for step in _at_named_time(steps, headline) if step.event.node in nodes[:1]]
+    step = max(at_named_time or [*_novel(steps), *from_peer], key=relevance)
     named = (line for words in vocabularies for name, line in _created(step).items() if name in words)
     return Focus(step, next(named, None) or _key_line(step))
+
+
+def _at_named_time(steps: Sequence[Step], headline: str) -> list[Step]:
+    """Return the executions at the first time that a headline gives, to the precision with which it is written."""
+    time = NAMED_TIME.search(headline)
+    if time is None:
+        return []
+    precision = len(time["decimals"])
+    return [step for step in steps if f"{step.event.at:.{precision}f}" == time["seconds"]]
 
 
 def _created(step: Step) -> dict[str, Line | None]:

@@ -114,7 +114,7 @@ class Card:
         status: The state that decides the card's color.
         label: The kind of content, such as "Step 3", "Graded", "Checking" or "Task complete".
         subject: The title of the step or the name of the property.
-        headline: The sentence that says what happened or what to do.
+        headline: What happened, or what to do.
         detail: The particulars of this run, if the headline is general.
         hint: The description of the step or the hint of the property.
         notes: The warnings that must be visible.
