@@ -331,8 +331,10 @@ def test_the_last_task_adds_up_the_lab_and_says_how_to_submit(capsys):
 
 @pytest.mark.parametrize(("points", "total"), [({"office": 2}, "5 of 5."), ({"office": None}, "3 of 5, without")])
 def test_points_that_are_saved_in_the_notebook_outlast_the_kernel(points, total, capsys, monkeypatch, tmp_path):
-    cell = {"outputs": [{"metadata": {POINTS_KEY: {"lab96": points}}}]}
-    (tmp_path / "lab.ipynb").write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
+    cell = {"execution_count": 9, "outputs": [{"metadata": {POINTS_KEY: {"lab96": points}}}]}
+    zeros = {title: 0 for title, earned in points.items() if earned}
+    older = {"execution_count": 3, "outputs": [{"metadata": {POINTS_KEY: {"lab96": zeros}}}]}
+    (tmp_path / "lab.ipynb").write_text(json.dumps({"cells": [cell, older]}), encoding="utf-8")
     monkeypatch.setenv("JPY_SESSION_NAME", "labs/lab96-tickets/lab.ipynb")
     assert f"Lab: {total}" in shown(capsys, Branch)
 
