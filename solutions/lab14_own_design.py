@@ -98,7 +98,7 @@ from ds101.labs.lab14 import (
 # Write `Store`, a replicated key-value store that is linearizable and executes each request exactly once. It keeps
 # replying while a majority of its nodes is connected, and its state stays bounded.
 #
-# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
+# Write one step at a time, and run the check after each.
 #
 # <!-- steps of Store -->
 #
