@@ -54,7 +54,8 @@ ADVICE = {
     ),
 }
 BUILD_FAILURE = r"Failed (building|to build)|metadata-generation-failed|subprocess-exited-with-error"
-UV_ENTRY = re.compile(r"^uv==.*?(?=^\S|\Z)", re.MULTILINE | re.DOTALL)
+LOCK_ENTRY = r"(?ms)^{}==.*?(?=^\S|\Z)"
+UV_ENTRY = re.compile(LOCK_ENTRY.format("uv"))
 # uv does not read pip's settings. These have an equivalent variable, given with its separator if it is a list.
 UV_EQUIVALENTS = {
     "cert": ("SSL_CERT_FILE", ""),
@@ -231,6 +232,7 @@ def install(lock: Path, full: bool) -> None:
             if not (full and STUDENT_LOCK.exists()):  # Only maintainers need uv itself, and it may be unavailable.
                 requirements = UV_ENTRY.sub("", requirements)
             install_with_pip(requirements)
+        replace_wheels_for_older_pythons(requirements)
     finally:
         clean_up()
     if sys.platform in ("darwin", "win32"):  # Only grading needs the .pth file, and it runs on Linux.
@@ -283,6 +285,26 @@ def install_with_uv(lock: Path) -> bool:
         print("uv could not install the packages, so pip will install them instead.", flush=True)
         return False
     return True
+
+
+def replace_wheels_for_older_pythons(requirements: str) -> None:
+    """Let pip choose again for each package whose wheel was made for an older Python.
+
+    pip takes the best wheel from all indexes, but uv takes a usable one from the first index that has any. By its tag,
+    the wheel of multiprocess for Python 3.10 is usable with 3.11, where it cannot start a process.
+    """
+    # The environment may have been created by another Python than the one that runs this script.
+    settings = (VENV / "pyvenv.cfg").read_text(encoding="utf-8")
+    minor_version = set(re.findall(r"^version = 3\.(\d+)", settings, re.MULTILINE))
+    entries = []
+    for wheel in VENV.glob(f"{SITE_PACKAGES}/*.dist-info/WHEEL"):
+        made_for = re.findall(r"^Tag: py3(\d+)-", wheel.read_text(encoding="utf-8"), re.MULTILINE)
+        if made_for and minor_version.isdisjoint(made_for):
+            name = wheel.parent.name.split("-")[0].replace("_", "-").lower()
+            entries += re.findall(LOCK_ENTRY.format(re.escape(name)), requirements)
+    if entries:
+        write_atomically(SCRATCH / "replacements.txt", "".join(entries))
+        run([*PIP_INSTALL, "--force-reinstall", *LOCKED, str(SCRATCH / "replacements.txt")])
 
 
 def uv_variables() -> "dict[str, str] | None":

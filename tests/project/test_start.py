@@ -44,22 +44,27 @@ cd "$(dirname "$0")/../.."
 HALF_COPY = "rm fault; cd .venv/lib/*/site-packages; rm {0}.py {0}-1.dist-info/INSTALLER; : > {0}-1.dist-info/RECORD"
 
 
-def add_to_lock(project: Path, name: str, script: str = "") -> None:
-    """Build a package with an empty module and an optional script, and add it to the lock file."""
-    wheel = project / "wheels" / f"{name}-1-py3-none-any.whl"
-    wheel.parent.mkdir(exist_ok=True)
+def build_wheel(folder: Path, name: str, script: str = "", tag: str = "py3-none-any") -> str:
+    """Build a package with an empty module and an optional script, and return the option with its hash."""
+    wheel = folder / f"{name}-1-{tag}.whl"
+    folder.mkdir(parents=True, exist_ok=True)
     with zipfile.ZipFile(wheel, "w") as archive:
         archive.writestr(f"{name}.py", "")
         archive.writestr(f"{name}-1.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n")
-        archive.writestr(f"{name}-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+        archive.writestr(f"{name}-1.dist-info/WHEEL", f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n")
         if script:
             member = zipfile.ZipInfo(f"{name}-1.data/scripts/{name}")
             member.external_attr = 0o100755 << 16
             archive.writestr(member, script)
         record = f"{name}-1.dist-info/RECORD"
         archive.writestr(record, "".join(f"{path},,\n" for path in [*archive.namelist(), record]))
+    return f"--hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}"
+
+
+def add_to_lock(project: Path, name: str, script: str = "") -> None:
+    option = build_wheel(project / "wheels", name, script)
     with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
-        lock.write(f"{name}==1 \\\n    --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n")
+        lock.write(f"{name}==1 \\\n    {option}\n")
 
 
 def create_project(folder: Path) -> Path:
@@ -120,6 +125,20 @@ def test_an_up_to_date_installation_only_opens_the_course(project):
 @pytest.mark.extended
 def test_our_settings_apply_when_jupyterlab_is_started_directly(project):
     assert (project / ".venv/etc/jupyter/labconfig/default_setting_overrides.json").is_file()
+
+
+@pytest.mark.extended
+def test_a_wheel_for_an_older_python_is_replaced_by_the_best_one(project):
+    best_tag = f"py3{sys.version_info.minor}-none-any"
+    hashes = [build_wheel(project / "wheels", "per_version", tag=tag) for tag in ("py310-none-any", best_tag)]
+    # uv installs this wheel if an extra index has no other.
+    older = project / "wheels/per_version-1-py310-none-any.whl"
+    subprocess.run([python_of(project), "-m", "pip", "install", "--quiet", "--no-index", older], check=True)
+    with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
+        lock.write(f"per-version==1 {' '.join(hashes)}\n")
+    assert start(project, "--install").returncode == 0
+    (installed,) = project.glob(".venv/**/per_version-1.dist-info/WHEEL")
+    assert best_tag in installed.read_text(encoding="utf-8")
 
 
 @pytest.mark.extended
