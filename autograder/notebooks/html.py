@@ -37,6 +37,7 @@ ATTRIBUTES = _names("""
     class style title role aria-label aria-level alt width height colspan rowspan align scope start open href src
     viewBox x y x1 y1 x2 y2 cx cy r rx ry dx dy d points transform fill stroke stroke-width stroke-dasharray
     stroke-linecap stroke-linejoin opacity font-size font-weight text-anchor data-sheet
+    aria-current aria-hidden tabindex
 """)
 # A style may set an element's appearance, but may not position it or load a resource.
 ALLOWED_STYLES = re.compile(
@@ -112,6 +113,8 @@ def _attribute(tag: str, name: str, value: str) -> str | None:
         return value if tag == "a" and LINK.fullmatch(value) else None
     if name == "src":
         return value if tag == "img" and PICTURE.fullmatch(value) else None
+    if name == "tabindex":  # A keyboard must reach a card's scrolling panes, but never ahead of the page's controls.
+        return value if value == "0" else None
     if name in ("fill", "stroke"):
         return value if PAINT.fullmatch(value) else None
     if name in ("width", "height") and len(value) > 8:

@@ -102,6 +102,9 @@ class Parts(HTMLParser):
         kept = {name: value for name, value in kept.items() if name != "xmlns" and not name.startswith("data-")}
         if tag == "summary":  # The sanitizer gives every summary the same style, which is tested below.
             kept.pop("style", None)
+        # A card hides these parts only where its stylesheet is missing, and the sanitizer keeps that stylesheet.
+        if kept.get("class") in ("ds101-card-pips", "ds101-card-picture") and kept.get("style") == "display:none":
+            del kept["style"]
         if tag != "tbody":  # The HTML parser inserts a missing tbody.
             self.tokens.append((tag, kept))
 
@@ -129,6 +132,10 @@ def test_the_outputs_of_the_course_notebooks_are_unchanged():
     assert any("data:image/svg+xml" in html for _, html in shown)
     for name, html in shown:
         assert Parts(sanitize_html(html)).tokens == Parts(html).tokens, name
+
+
+def test_a_submission_can_neither_hide_text_nor_change_the_order_of_focus():
+    assert sanitize_html('<p tabindex="1" style="display:none">x</p>') == "<p>x</p>"
 
 
 def test_a_trace_and_a_check_result_with_a_diagram_are_unchanged():
