@@ -185,9 +185,9 @@ class Bank(ShardServer):
         elif (lock["client"], lock["number"]) != (request.client, request.number):
             return  # busy
         self.askers[shard] = [request.client, request.number, asker]
-        self.go_on(shard)
+        self.resume(shard)
 
-    def go_on(self, shard):
+    def resume(self, shard):
         lock = self.load(shard)["content"]["lock"]
         request = Update(lock["client"], lock["number"], lock["amounts"])
         later = [other for other in self.shards_of(request) if other > shard]
@@ -210,7 +210,7 @@ class Bank(ShardServer):
         super().retry(timer)
         for shard in range(self.SHARDS):
             if self.have(shard) and self.load(shard)["content"]["lock"]:
-                self.go_on(shard)
+                self.resume(shard)
 
     @on(Update)
     def update(self, request, client):
