@@ -383,25 +383,31 @@ def test_a_sandbox_outlives_the_thread_that_started_it(bubblewrap, isolation):
 @pytest.mark.sandbox
 @pytest.mark.parametrize("delay", [0.0, 0.003, 0.006, 0.01, 0.02, 0.2])
 def test_a_sandbox_dies_with_its_parent_no_matter_when_the_parent_is_killed(bubblewrap, count, delay):
-    grade = f"sleep=78.{os.getpid()}"
+    seconds = f"78.{os.getpid()}"
     code = f"""
-from autograder.sandbox import start
+from autograder.sandbox import start, unavailable_reason
+unavailable_reason()  # This runs the probe, which would otherwise outlast the short delays.
 print(1)
-start(["sleep", "60"], environment={{"MARK": "{grade}"}})
+start(["sleep", "{seconds}"], stdout=None)
 input()
 """
+
+    def all_have_exited() -> bool:
+        # The next grader process would remove an unfinished sandbox, but a running program must die without help.
+        if not sleepers(seconds):
+            kill_orphans()
+        # A scan of the process table can miss a process during a fork or an exec. All of them inherit this pipe.
+        return program.stdout.read() == b""
+
     for _ in range(count(2, 20)):
         with subprocess.Popen(
-            [sys.executable, "-uc", code], cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+            [sys.executable, "-uc", code], cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0
         ) as program:
-            assert program.stdout.read(1) == b"1"
+            assert program.stdout.readline() == b"1\n"
+            os.set_blocking(program.stdout.fileno(), False)
             time.sleep(delay)
             program.send_signal(signal.SIGKILL)
-        if not eventually(lambda: not survivors_with(grade)):
-            kill_orphans()  # The next grader process would do this.
-        assert eventually(lambda: not survivors_with(grade)), [
-            (process, process.parent(), process.children()) for process in survivors_with(grade)
-        ]
+            assert eventually(all_have_exited), sleepers(seconds)
 
 
 @pytest.mark.sandbox
@@ -418,18 +424,6 @@ def test_a_sandbox_that_was_orphaned_during_setup_is_killed_by_the_next_grader(b
             outer.kill()
         kill_orphans()
         assert not psutil.wait_procs(children, timeout=TIMEOUT)[1]
-
-
-def survivors_with(grade: str) -> list[psutil.Process]:
-    """Return the processes with this marker in their environment, including bubblewrap's own."""
-
-    def has(process: psutil.Process) -> bool:
-        try:
-            return process.environ().get("MARK") == grade
-        except (psutil.Error, OSError):
-            return False
-
-    return [process for process in psutil.process_iter() if has(process)]
 
 
 @pytest.mark.sandbox
