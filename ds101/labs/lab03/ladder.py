@@ -378,7 +378,7 @@ def _table_after(example: Example, **entries: Entry) -> dict[str, Entry]:
         example.send("n2", "n1", ping)
         _expect_sent(example, Ack, "n2", "n2", ping.number)
     del example.lines[-2:]
-    news = example.sent(Ack, sender="n1")[-1].message.news
+    news = example.sent(Ack, sender="n1", resent=False)[-1].message.news
     example.note(f"n1 receives the news {ping.news}.")
     example.note(f"Afterward, n1 answers a Ping with the news {news}.")
     return news
@@ -391,7 +391,7 @@ def _expect_same_news_everywhere(example: Example) -> None:
     example.send("n4", "n1", Ping("n4", 1, INITIAL))
     example.send("n2", "n1", PingRequest("n3", 2))
     _probe(example, 0)  # A later probe would need `conclude`, which belongs to the last step.
-    sent = [each.message for each in example.sent(Message, sender="n1", after=merged)]
+    sent = [each.message for each in example.sent(Message, sender="n1", after=merged, resent=False)]
     messages = [message for message in sent if isinstance(message, Ping | Ack)]
     is_kept = any(message.news.get("n3") == (1, False) for message in messages[-1:])
     for message in messages:

@@ -234,7 +234,7 @@ HOLDER_LADDER = Ladder("Holder", nodes=lambda parts: {LOCK: Peer, HOLDER: _confi
 
 def _latest_request(example: Example) -> Sent[Acquire]:
     example.world.wait(MOMENT)
-    recent = example.sent(Acquire, receiver=LOCK, since=example.world.now - ROUND)
+    recent = example.sent(Acquire, receiver=LOCK, since=example.world.now - ROUND, resent=False)
     example.require(recent, f"By {example.world.now:.2f} s, {HOLDER} should have sent a new Acquire to {LOCK}.")
     return recent[-1]
 

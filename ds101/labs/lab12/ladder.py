@@ -38,7 +38,7 @@ def run_until(example: Example, find: Callable[[], T], timeout: Seconds, every: 
 
 def deliver(example: Example, sender: str, message: Message, wait: Seconds = ROUND_TRIP) -> None:
     """Send a message to n1. The line shows only a `HeartbeatReply`, because a timer may send other messages too."""
-    answers = example.send(sender, "n1", message, wait=wait)
+    answers = example.send(sender, "n1", message, wait=wait, resent=False)
     replies = [shown(answer) for answer in answers if isinstance(answer, HeartbeatReply)]
     example.lines[-1] = " → ".join([f"{sender} → n1: {shown(message)}", *replies[:1]])
 
@@ -67,7 +67,7 @@ def _abbreviated(event: Event) -> str:
 
 def require_no_election(example: Example, mark: int, reason: str) -> None:
     """Require that n1 has started no election after this position in the trace. A pre-vote does not count."""
-    for sent in example.sent(RequestVote, sender="n1", after=mark):
+    for sent in example.sent(RequestVote, sender="n1", after=mark, resent=False):
         example.require(
             type(sent.message) is not RequestVote,
             f"n1 started an election for term {sent.message.term} less than {duration(MIN_TIMEOUT)}, the "
@@ -100,12 +100,15 @@ def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> Re
     """Wait until n1 asks all of its peers for their votes, and return its request. A pre-vote does not count."""
     mark = example.mark()
 
-    def requests() -> list[RequestVote]:
-        sends = example.sent(RequestVote, sender="n1", after=mark)
+    def requests(*, resent: bool = False) -> list[RequestVote]:
+        sends = example.sent(RequestVote, sender="n1", after=mark, resent=resent)
         return [sent.message for sent in sends if type(sent.message) is RequestVote]
 
     found = run_until(example, requests, timeout)
-    example.require(found, f"n1 heard from no leader for {duration(timeout)}, but it sent no RequestVote.")
+    if not found:
+        copies = requests(resent=True)
+        outcome = f"only repeated its RequestVote for term {copies[-1].term}" if copies else "sent no RequestVote"
+        example.fail(f"n1 heard from no leader for {duration(timeout)}, but it {outcome}.")
     example.note(f"n1 starts an election: {found[0]!r}")
     require_sent_to_all(example, RequestVote, mark, INTERVAL, "too")
     example.lines.pop()  # The line before it says enough.
@@ -124,7 +127,10 @@ def send_votes(example: Example, votes: Sequence[tuple[str, Vote]], heartbeat: t
 
 def request_vote(example: Example, candidate: str, voter: str, request: RequestVote) -> list[Vote]:
     """Request a vote, and return the replies that grant it. A voter may refuse by staying silent."""
-    answers = example.send(candidate, voter, request, wait=INTERVAL)
+    mark = example.mark()
+    example.send(candidate, voter, request, wait=INTERVAL, resent=False)
+    # A voter may repeat an earlier vote at any time, even in reply to a request that it refuses.
+    answers = [sent.message for sent in example.sent(Vote, sender=voter, receiver=candidate, after=mark, resent=False)]
     return [answer for answer in answers if type(answer) is Vote and answer.granted]
 
 
@@ -296,7 +302,7 @@ def _await_stable_leader(example: Example) -> str:
         mark = example.mark()
         world.wait(2 * longest)
         leaders = sorted({sent.sender for sent in example.sent(Heartbeat, after=mark)})
-        candidates = sorted({sent.sender for sent in example.sent(RequestVote, after=mark)})
+        candidates = sorted({sent.sender for sent in example.sent(RequestVote, after=mark, resent=False)})
         if len(leaders) == 1 and not candidates:
             example.note(f"{leaders[0]} is the leader, and no other election begins.")
             return leaders[0]

@@ -66,7 +66,8 @@ def _message(term: int, after: tuple[int, int], terms: Sequence[int] = (), commi
 
 def _replicate(example: Example, leader: str, message: AppendEntries | InstallSnapshot) -> list[AppendReply]:
     """Send a leader's message to n1 and return the replies. The line abbreviates the entries or the state."""
-    replies = [answer for answer in example.send(leader, "n1", message) if isinstance(answer, AppendReply)]
+    answers = example.send(leader, "n1", message, resent=False)
+    replies = [answer for answer in answers if isinstance(answer, AppendReply)]
     if isinstance(message, InstallSnapshot):
         text = repr(replace(message, state=None)).replace("None", "...")
     else:
@@ -653,7 +654,7 @@ def _obtain_snapshot(example: Example, writes: int) -> InstallSnapshot:
     if not sends:
         note_rejections(example, AppendReply)
         example.fail(f"n1 sent no InstallSnapshot to n3 within {duration(CATCH_UP_DEADLINE)}.")
-    return sends[-1].message
+    return example.sent(InstallSnapshot, receiver="n3", resent=False)[-1].message
 
 
 def _install(example: Example, snapshot: InstallSnapshot) -> None:

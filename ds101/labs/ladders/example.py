@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
 from ds101.errors import Crash, Ds101Error, NodeError, Timeout, Unreachable
-from ds101.event import IGNORED
+from ds101.event import IGNORED, Event
 from ds101.labs.ladders.stubs import MESSAGE_STUB, TIMER_STUB, tolerating_stubs
 from ds101.labs.specification import Parts
 from ds101.model.crashes import crash_of
@@ -207,8 +207,14 @@ class Example:
 
     # Acting as a peer
 
-    def send(self, sender: str, receiver: str, message: Message, *, wait: Seconds = ROUND_TRIP) -> list[Any]:
-        """Send a message on behalf of a `Peer`, wait, and return the messages that the receiver has sent back."""
+    def send(
+        self, sender: str, receiver: str, message: Message, *, wait: Seconds = ROUND_TRIP, resent: bool = True
+    ) -> list[Any]:
+        """Send a message on behalf of a `Peer`, wait, and return the messages that the receiver has sent back.
+
+        With `resent=False`, a copy of an earlier message counts only if this message caused it. Two requests can have
+        equal replies, so the content alone does not identify a resent reply.
+        """
         from ds101.simulation.simulation import engine_of
 
         world = self.world
@@ -216,10 +222,14 @@ class Example:
         line = f"{sender} → {receiver}: {shown(message)}"
         self.note(line)
         engine.add_type(type(message))
+        began = self.mark()
         engine.send_request(sender, receiver, message, None, None)
         before = self.mark()
         world.wait(wait)
-        answers = [each.message for each in self.sent(Message, sender=receiver, receiver=sender, after=before)]
+        events = world.trace.events
+        skipped = set() if resent else _copies(events) - _consequences(events[began:])
+        candidates = [event for event in events[before:] if event.id not in skipped]
+        answers = [sent.message for sent in self._messages(candidates, Message, receiver, sender)]
         if answers:
             self.lines[-1] = f"{line} → {', '.join(dict.fromkeys(map(shown, answers)))}"
         return answers
@@ -229,7 +239,14 @@ class Example:
         return len(self.world.trace)
 
     def sent(
-        self, kind: type[M], *, sender: str = "", receiver: str = "", since: Seconds = 0.0, after: int = 0
+        self,
+        kind: type[M],
+        *,
+        sender: str = "",
+        receiver: str = "",
+        since: Seconds = 0.0,
+        after: int = 0,
+        resent: bool = True,
     ) -> list[Sent[M]]:
         """Return the messages of a type that have been sent, oldest first.
 
@@ -239,13 +256,21 @@ class Example:
             receiver: If given, only the messages to this node are returned.
             since: The earliest time, inclusive. Use it for a period, such as the last second.
             after: A result of `mark`. Use it for everything that followed a point in the step.
+            resent: If false, a message is left out if its sender has ever sent an equal one to the same receiver.
+                Use it to find a new message in a lab that allows resending.
         """
+        events = self.world.trace.events
+        skipped = set() if resent else _copies(events)
+        candidates = [event for event in events[after:] if event.at >= since and event.id not in skipped]
+        return self._messages(candidates, kind, sender, receiver)
+
+    def _messages(self, events: Sequence[Event], kind: type[M], sender: str, receiver: str) -> list[Sent[M]]:
         from ds101.simulation.simulation import engine_of
 
         types = engine_of(self.world).types
         messages = []
-        for event in self.world.trace.events[after:]:
-            if event.kind != "send" or event.at < since or not issubclass(types[event.type], kind):
+        for event in events:
+            if event.kind != "send" or not issubclass(types[event.type], kind):
                 continue
             source, destination = base_name(event.src), base_name(event.dst)
             if sender in ("", source) and receiver in ("", destination):
@@ -316,6 +341,24 @@ def answers_by_node(answers: Mapping[str, str]) -> str:
     for node, answer in sorted(answers.items()):
         nodes.setdefault(answer, []).append(node)
     return "; ".join(f"{answer} from {join_names(names)}" for answer, names in nodes.items())
+
+
+def _copies(events: Sequence[Event]) -> set[str]:
+    """Return the IDs of the sends that repeat an earlier message between the same two addresses."""
+    sends = [event for event in events if event.kind == "send"]
+    originals: dict[tuple[str, ...], str] = {}
+    for send in sends:
+        originals.setdefault((send.src, send.dst, send.type, repr(send.body)), send.id)
+    return {send.id for send in sends} - set(originals.values())
+
+
+def _consequences(events: Sequence[Event]) -> set[str]:
+    """Return the IDs of the first event and of all that it has caused, directly or through timers and messages."""
+    caused = {event.id for event in events[:1]}
+    for event in events:
+        if event.cause in caused:
+            caused.add(event.id)
+    return caused
 
 
 def _matches(reply: Message | None, option: Allowed) -> bool:
