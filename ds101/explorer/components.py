@@ -117,6 +117,10 @@ class Component:
         """Yield the moves that a message triggers. A message that has no effect yields none."""
         raise NotImplementedError
 
+    def plain_delivery(self, local: int, envelope: int) -> Step | None:
+        """Return the step that consumes a message that triggers no move, or None if its effect is unknown."""
+        raise NotImplementedError
+
     def move(
         self, step: Step, before: int, after: int, sends: tuple[int, ...], *costs: str, clears: bool = False
     ) -> Move:
@@ -180,6 +184,13 @@ class NodeComponent(Component):
         if self.table.locals[local].condition == "up":
             yield from self._handle(kind, local, envelope, *costs)
 
+    def plain_delivery(self, local: int, envelope: int) -> Step | None:
+        if self.table.locals[local].condition != "up":
+            return Step("deliver", self.position, envelope)
+        outcomes = self.table.outcomes(local, envelope)
+        # A replay runs the handler, so it needs the random choices even though they have no effect.
+        return Step("deliver", self.position, envelope, outcomes[0].choices) if outcomes else None
+
     def _handle(self, kind: StepKind, local: int, event: Event, *costs: str) -> Iterator[Move]:
         """Yield a move for each outcome of an event."""
         for outcome in self.table.outcomes(local, event):
@@ -214,3 +225,6 @@ class ClientComponent(Component):
         if after is not None:
             self.space.activity.answered.add(self.client.request(local).type)
             yield self.move(Step("answer", self.position, envelope), local, after, (), *costs)
+
+    def plain_delivery(self, local: int, envelope: int) -> Step | None:
+        return Step("answer", self.position, envelope)

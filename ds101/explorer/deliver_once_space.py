@@ -193,10 +193,10 @@ class DeliverOnceSpace(Space):
         moves = component.on_message(local, envelope)
         for move in moves:
             yield move, rest
-        kind: Any = "deliver" if component.position < len(self.nodes) else "answer"
-        must_leave = not self.queues.keeps_no_op_messages or (kind == "answer" and self.features.late_replies)
-        if must_leave and not moves:
-            yield component.move(Step(kind, component.position, envelope), local, local, ()), rest
+        is_reply = component.position >= len(self.nodes)
+        must_leave = not self.queues.keeps_no_op_messages or (is_reply and self.features.late_replies)
+        if must_leave and not moves and (step := component.plain_delivery(local, envelope)):
+            yield component.move(step, local, local, ()), rest
         if self.budgets.allows("drops"):
             yield component.move(Step("lose", component.position, envelope), local, local, (), "drops"), rest
         if self.budgets.allows("duplicates") and component.position < len(self.nodes):

@@ -17,7 +17,7 @@ from ds101.explorer.limits import Limits, state_limit_reason
 from ds101.explorer.liveness import Lasso, Liveness
 from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
 from ds101.explorer.random_walk import NamedStep, Walk, find_move, follow_steps, run_random_walks
-from ds101.explorer.resending import ENDLESS, STATES_BEFORE_BOUND, ResendMonitor
+from ds101.explorer.resending import ENDLESS, STATES_BEFORE_BOUND, PathFinder, ResendMonitor
 from ds101.explorer.result import Exploration, LivenessKind, Violation, Witness
 from ds101.explorer.saturation import SaturatedLiveness
 from ds101.explorer.schedule import LOOP, PathStep, final_state, format_schedule, token
@@ -41,6 +41,14 @@ class Suspect(NamedTuple):
     start: str  # The schedule that leads to its initial state.
     steps: list[NamedStep]
     liveness_index: int | None  # The liveness property that it violates, if any.
+
+
+class Extent(NamedTuple):
+    """How far a search got, and a sentence about what kept growing, which may be empty."""
+
+    states: int
+    depth: int
+    growth: str
 
 
 class SearchDriver:
@@ -71,6 +79,7 @@ class SearchDriver:
         self.liveness = [(kind, predicate) for kind in LIVENESS for predicate in memoized.get(kind, ())]
         self.predicates = Predicates(memoized["invariants"], memoized["goals"], memoized["prunes"], bool(self.liveness))
         self._true_at_start = ""  # The title of an `eventually` property that left nothing to check.
+        self._liveness_extent: Extent | None = None  # This is set if only a liveness check has reached a limit.
         self.symmetry = self._symmetry(symmetry) if symmetry else None
         self.initial_states = self._initial_states()
         self.search = Search(self.space, self.predicates, list(self.initial_states), self.symmetry)
@@ -235,7 +244,13 @@ class SearchDriver:
         if not liveness.before:
             self._true_at_start = self._true_at_start or predicate.title
         lasso = liveness.run(self.limits, monitor)
-        self.search.stopped = self.search.stopped or liveness.stopped
+        if not self.search.stopped:
+            self.search.stopped = liveness.stopped
+            if lasso is None and liveness.stopped != ENDLESS and (frontier := liveness.frontier):
+                # Prunes do not apply to this check, so it can find far more states than the search before it.
+                states = max(len(liveness.before), len(self.search.seen))
+                depth = max(len(liveness.path_to(frontier[-1])) - 1, self.search.depth)
+                self._liveness_extent = Extent(states, depth, self._growth(frontier, liveness.path_to))
         return lasso
 
     # Counterexamples and witnesses
@@ -344,11 +359,12 @@ class SearchDriver:
         else:
             reason = reason or self._why_nothing_was_tested(evidence)
             verdict = Verdict.INCONCLUSIVE if reason else Verdict.HOLDS
+        extent = self._liveness_extent
         return Exploration(
             verdict,
             exhausted=exhausted,
-            states=len(search.seen),
-            depth=search.depth,
+            states=extent.states if extent else len(search.seen),
+            depth=extent.depth if extent else search.depth,
             transitions=search.transitions,
             pruned=search.pruned,
             handler_runs=self.space.determinism.runs,
@@ -374,15 +390,17 @@ class SearchDriver:
         for goal in self.predicates.goals:
             if goal.was_inconclusive and goal.name not in self.search.reached:
                 return f'the goal "{goal.title}" was inconclusive in some states'
-        return ". ".join(filter(None, (self.search.stopped, self._growth())))
+        extent = self._liveness_extent
+        growth = extent.growth if extent else self._growth(self.search.level, self.search.path_to)
+        return ". ".join(filter(None, (self.search.stopped, growth)))
 
-    def _growth(self) -> str:
+    def _growth(self, frontier: Sequence[State], path_to: PathFinder) -> str:
         """Return a sentence about what keeps growing, if a limit other than the depth has stopped the search."""
         search = self.search
         is_at_depth_limit = self.limits.depth is not None and search.depth >= self.limits.depth
         if search.stopped in ("", ENDLESS) or is_at_depth_limit or not self.space.determinism.is_strict:
             return ""
-        return describe_growth(self.space, search.level, search.path_to)
+        return describe_growth(self.space, frontier, path_to, self.predicates.has_liveness)
 
     def _why_nothing_was_tested(self, evidence: Evidence) -> str:
         """Return the reason that the absence of a counterexample proves nothing, or an empty string."""

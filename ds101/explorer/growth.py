@@ -21,10 +21,12 @@ EXAMINED_PATHS = 24
 STATES_PER_PATH = 48
 MIN_RECORDS = 4  # A part that grew less often than this may only be filling up, like a set of votes.
 MAX_NAMED_PARTS = 2
+COPIES = "the number of equal"
 REMEDY = "Give it a maximum, or limit the runs with timers= or prunes="
+LIVENESS_REMEDY = "Give it a maximum"  # A liveness check must examine complete runs.
 
 
-def describe_growth(space: Space, frontier: Sequence[State], path_to: PathFinder) -> str:
+def describe_growth(space: Space, frontier: Sequence[State], path_to: PathFinder, has_liveness: bool = False) -> str:
     """Return a message that names what keeps growing on the way to these states, or an empty string."""
     records: Counter[str] = Counter()
     sizes: dict[State, dict[str, float]] = {}
@@ -34,12 +36,15 @@ def describe_growth(space: Space, frontier: Sequence[State], path_to: PathFinder
             if state not in sizes:
                 sizes[state] = _sizes_in(space, state)
         records |= _count_records([sizes[state] for state in path])
-    growing = [part for part, count in records.most_common(MAX_NAMED_PARTS) if count >= MIN_RECORDS]
+    growing = [part for part, count in records.most_common() if count >= MIN_RECORDS]
+    if has_liveness:  # Once everything else has a maximum, the search bounds resending by itself.
+        growing = [part for part in growing if not part.startswith(COPIES)] or growing
     if not growing:
         return ""
-    parts = join_names(growing)
+    parts = join_names(growing[:MAX_NAMED_PARTS])
     verb = "keeps" if len(growing) == 1 else "keep"
-    return f"{parts[0].upper()}{parts[1:]} {verb} growing. {REMEDY}"
+    remedy = LIVENESS_REMEDY if has_liveness else REMEDY
+    return f"{parts[0].upper()}{parts[1:]} {verb} growing. {remedy}"
 
 
 def _count_records(run: Sequence[dict[str, float]]) -> Counter[str]:
@@ -80,7 +85,7 @@ def _parts(space: Space, state: State) -> Iterator[tuple[str, float]]:
             yield f"a field of the timer {timer.name.type}", _size_of(msgspec.json.decode(timer.name.body))
     for number, copies in space.copies_in_flight(state).items():
         envelope = space.messages.envelopes[number]
-        yield f"the number of equal {envelope.type} messages in flight", copies
+        yield f"{COPIES} {envelope.type} messages in flight", copies
         for name, value in msgspec.json.decode(envelope.body).items():
             yield f"the message field {envelope.type}.{name}", _size_of(value)
 

@@ -155,7 +155,10 @@ class Stepper:
             return False
         assert isinstance(step.event, int)
         local = self.space.unpack(state)[step.position]
-        reactions = self.space.components[step.position].on_message(local, step.event)
+        receiver = self.space.components[step.position]
+        if receiver.plain_delivery(local, step.event) is None:
+            return False
+        reactions = receiver.on_message(local, step.event)
         return not any(reaction.delta or reaction.sends or reaction.step.error for reaction in reactions)
 
     def obligations(self, state: State) -> set[Obligation]:

@@ -273,6 +273,28 @@ class DrawsOnMessage(Yielder):
 @pytest.mark.parametrize("node", [DrawsOnTimer, DrawsOnMessage])
 def test_a_step_that_cannot_be_explored_is_still_an_obligation(node, network):
     assert explore(node, 2, eventually=some_node_passes, network=network).verdict is Verdict.INCONCLUSIVE
+    with allowing_any_set_order():  # as in a lab
+        assert explore(node, 2, eventually=some_node_passes, network=network).needs_clock_or_draw
+
+
+class CountsAttempts(Requester):
+    def start(self):
+        self.attempts = 0
+        self.set_timer(Tick(), after=1)
+
+    @on(Tick)
+    def resend(self, timer):
+        self.attempts += 1
+        self.send("server", Ping())
+        self.set_timer(timer, after=1)
+
+
+@pytest.mark.parametrize("prunes", [(), lambda view: view.state("requester")["attempts"] > 2])
+def test_a_check_that_reaches_its_limit_counts_its_states_and_advises_only_a_maximum(prunes):
+    nodes = PAIR | {"requester": CountsAttempts}
+    result = explore(nodes, eventually=answered, prunes=prunes, states=200, **MULTISET)
+    assert result.states >= 200
+    assert result.why.endswith("The attribute CountsAttempts.attempts keeps growing. Give it a maximum")
 
 
 @pytest.mark.parametrize("phase", ["_find_end", "_components", "_is_fair", "_loop"])
