@@ -20,7 +20,8 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
-from functools import update_wrapper
+from functools import partial, update_wrapper
+from operator import getitem
 from typing import Any, Generic, ParamSpec
 
 from ds101.checks.render import crash_title, html_of, text_of
@@ -145,6 +146,13 @@ class CheckResult:
     def svg(self) -> str:
         """Return the picture as a standalone SVG document, or an empty string if there is none."""
         return self.draw(False).svg if self.draw else ""
+
+    def __getstate__(self) -> dict[str, Any]:
+        if self.draw is None:
+            return vars(self)
+        # The function that draws is usually a closure, which cannot be pickled, but its two pictures can.
+        pictures = {in_page: self.draw(in_page) for in_page in (False, True)}
+        return {**vars(self), "draw": partial(getitem, pictures)}
 
     def __bool__(self) -> bool:
         if self.unseen and self.verdict is Verdict.INCONCLUSIVE:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -25,6 +26,17 @@ from ds101.model.crashes import node_error
 from ds101.model.node import Node
 from ds101.replay_line import replay_line
 from ds101.trace import Trace
+
+
+class _FinalView(View):
+    """The last state of a run. A space cannot be pickled, so unpickling this view follows the schedule again."""
+
+    def __init__(self, space: Space, run: list[PathStep], rebuild: Callable[[], View]) -> None:
+        super().__init__(StateReader(space), final_state(space, run))
+        self._rebuild = rebuild
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return self._rebuild, ()
 
 
 class SearchConfig:
@@ -80,7 +92,7 @@ class SearchConfig:
         """Replay a schedule and return a `Witness` with its trace and a complete view of its final state."""
         space, run = self._follow(schedule)
         uncounted = sum(step.kind == "loop" or (step.kind == "start" and not step.error) for _, step, _ in run)
-        view = View(StateReader(space), final_state(space, run))
+        view = _FinalView(space, run, partial(self._final_view, schedule))
         trace = trace_of(space, run)
         line = partial(self._replay_line, schedule)
         steps = len(run) - uncounted
@@ -110,6 +122,9 @@ class SearchConfig:
 
     def _rerun(self, schedule: str) -> Trace:
         return trace_of(*self._follow(schedule))
+
+    def _final_view(self, schedule: str) -> View:
+        return self.build_witness("", "", schedule).view
 
     def _only_class(self) -> type[Node] | None:
         """Return the class of the nodes if they all have the same one and are named n1, n2 and so on."""

@@ -40,6 +40,7 @@ that the search could find.
 - ordering.py       `shortest_ordering`, which reduces a failure to a minimal interleaving
 - truncation.py     `truncate_at_violation`, which ends a run at the event that violates a property
 - counterexample.py `Counterexample`, which explains, saves and replays a failing trial
+- portable_function.py pickling the check that a result holds
 """
 
 from typing import TYPE_CHECKING
