@@ -2,6 +2,8 @@
 
 - user_code.py         the definition of the user's code
 - source_location.py   the line of user code that caused an error
+- cell_syntax.py       parses a cell that may contain IPython commands
+- needed_files.py      the user's own files that some cells need
 - course_packages.py   installed packages that are analyzed like user code
 - module_names.py      makes the user's definitions importable in another process
 - bytecode.py          what compiled code uses, assigns and imports

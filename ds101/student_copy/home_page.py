@@ -6,6 +6,7 @@ The page is never written to disk. The server generates it whenever JupyterLab r
 from __future__ import annotations
 
 import os
+import posixpath
 import re
 from collections.abc import Iterator
 from itertools import count
@@ -13,6 +14,8 @@ from pathlib import Path
 from urllib.parse import quote
 
 from ds101.course_map import range_of_hours, total_hours, weekend_path
+from ds101.labs.loading.source_cells import files_needed_by
+from ds101.labs.reports.standing import folder_advice
 from ds101.student_copy.paths import FULL, PATH_NAMES, WEEKEND, Journey, read_journey
 from ds101.student_copy.progress import Part
 
@@ -131,11 +134,19 @@ def _table(journey: Journey, parts: list[Part], folder: Path) -> str:
         if part.missing:
             status, link = "Missing", _as_text(_label(part))
         elif not part.name.isdecimal() and (part.saved_at or part.is_copy):
-            file = part.file.relative_to(folder).as_posix()
-            shown = f"`{file}`" if re.fullmatch(r"[\w ./()-]+", file) else _as_text(file)
-            detail = f"{part.detail}. File to submit: {shown}"
+            detail = f"{part.detail}. {_files_to_submit(part.file, folder)}"
         rows.append(f"| {status} | {link} | {duration} | {detail} |")
     return "\n".join(rows)
+
+
+def _files_to_submit(notebook: Path, folder: Path) -> str:
+    own_files = files_needed_by(notebook)
+    location = notebook.parent.relative_to(folder).as_posix()
+    files = [posixpath.normpath(f"{location}/{name}") for name in (notebook.name, *own_files)]
+    shown = ", ".join(f"`{file}`" if re.fullmatch(r"[\w ./()-]+", file) else _as_text(file) for file in files)
+    if not own_files:
+        return f"File to submit: {shown}"
+    return f"Files to submit: {shown}. {folder_advice(own_files)}".strip()
 
 
 def _submission(folder: Path, on_hub: bool) -> Iterator[str]:
@@ -162,8 +173,8 @@ def _submission(folder: Path, on_hub: bool) -> Iterator[str]:
         )
     else:
         yield (
-            f"{preparation} The table above names the file that has your work. "
-            "If you are taking a class, send that file to your instructor. "
+            f"{preparation} The table above names the notebook that has your work, and any other files that it needs. "
+            "If you are taking a class, send all of them to your instructor. "
             f"If your class uses `nbgrader submit`, see {guide}."
         )
 

@@ -94,7 +94,7 @@ def test_titles_and_due_dates_are_shown_as_text(folder):
 
 
 def test_the_way_to_submit_depends_on_the_setup(folder, monkeypatch):
-    assert "send that file" in home_page(folder, "my-chapters")
+    assert "send all of them" in home_page(folder, "my-chapters")
     assert "click **Submit**" in home_page(folder, "my-chapters", on_hub=True)
     monkeypatch.setenv("DS101_EXCHANGE", "/srv/exchange")
     assert "run `nbgrader submit`" in home_page(folder, "my-chapters")

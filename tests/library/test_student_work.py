@@ -130,3 +130,12 @@ def test_a_repeated_only_checks_every_name(folder):
     lab = find_lab("lab01")
     shown = {lab.last_part_of(prop) for prop in lab.properties if prop.display_name in result.output}
     assert shown == {"encode", "Decoder"}
+
+
+def test_the_page_names_every_file_to_submit(folder):
+    lab = (folder / LAB).parent
+    write_file(lab / "own_framing.py", b"def encode(message):\n    from own_wire import header\n    return b''")
+    write_file(lab / "own_wire/header.py", b"")
+    cell = {"cell_type": "code", "source": "from own_framing import *", "execution_count": 1}
+    write_file(folder / LAB, json.dumps({"cells": [cell]}).encode())
+    assert "`labs/lab01-framing/own_framing.py`, `labs/lab01-framing/own_wire/header.py`. Keep" in row(folder)

@@ -9,20 +9,14 @@ from __future__ import annotations
 
 import ast
 import json
-import re
 import tokenize
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ds101.errors import Mistake
+from ds101.introspection.cell_syntax import parse_source
+from ds101.introspection.needed_files import needed_files
 from ds101.labs.loading.released_cells import is_unedited
-
-CELL_MAGIC = re.compile(r"\A(\s*)%%(\w+).*")
-WRAPPING_MAGICS = ("time", "capture", "prun")  # These run the rest of the cell as ordinary code.
-TIME_MAGIC = re.compile(r"^(\s*)%time\s+")
-RUN_MAGIC = re.compile(r"^(\s*)%run\s+(?:-i\s+)?['\"]?([^'\"]+?\.(?:py|ipynb))['\"]?\s*$")
-OTHER_COMMAND = re.compile(r"^(\s*)(?:(?:[\w., ]+=\s*)?[%!]|\?|[\w.*]+\?+\s*$|pip\s)")
-RUN_FILE = "__ds101_run_file__"  # The loader provides this function, which replaces `%run`.
 
 
 class Cell(NamedTuple):
@@ -71,40 +65,13 @@ def _cell(cell: dict[str, Any], name: str) -> Cell:
 
 
 def parse(cell: Cell) -> tuple[list[ast.stmt], list[int]]:
-    """Return a cell's statements, and the numbers of the lines with IPython commands that were left out.
-
-    A line counts as a command only if Python cannot parse it, because `%` and `!=` can also begin a continuation line.
-
-    Raises:
-        SyntaxError: If the code is not valid.
-    """
-    source = cell.source
-    if magic := CELL_MAGIC.match(source):
-        if magic[2] not in WRAPPING_MAGICS:
-            return [], [magic[1].count("\n") + 1]
-        source = CELL_MAGIC.sub(r"\1", source)
-    lines = re.split(r"\r\n|\r|\n", source)
-    if cell.in_notebook:  # IPython ignores the indentation of a cell's first line, here and in all other lines.
-        first = next((line for line in lines if line.strip()), "")
-        indentation = first[: len(first) - len(first.lstrip())]
-        lines = [line.removeprefix(indentation) for line in lines]
-    skipped: list[int] = []
-    while True:
-        try:
-            return ast.parse("\n".join(lines), cell.name).body, skipped
-        except SyntaxError as error:
-            if not _translate(lines, error.lineno or 1, skipped):
-                raise
+    """Return a cell's statements, and the numbers of the lines with IPython commands. See `parse_source`."""
+    return parse_source(cell.source, cell.name, in_notebook=cell.in_notebook)
 
 
-def _translate(lines: list[str], last: int, skipped: list[int]) -> bool:
-    """Replace the IPython command on the line of a syntax error with Python, and return whether there was one."""
-    line = lines[last - 1] if last <= len(lines) else ""
-    if run := RUN_MAGIC.match(line):
-        lines[last - 1] = f"{run[1]}{RUN_FILE}({run[2]!r})"
-    elif TIME_MAGIC.match(line):
-        lines[last - 1] = TIME_MAGIC.sub(r"\1", line)
-    elif command := OTHER_COMMAND.match(line):
-        lines[last - 1] = f"{command[1]}pass"
-        skipped.append(last)
-    return last <= len(lines) and lines[last - 1] != line
+def files_needed_by(path: Path) -> list[str]:
+    """Return the student's files that must be submitted with a notebook, or none if it cannot be read."""
+    try:
+        return needed_files((cell.source for cell in read_cells(path)), path.parent)
+    except Mistake:
+        return []

@@ -20,8 +20,9 @@ from types import FunctionType, ModuleType
 from typing import Any
 
 from ds101.errors import Mistake
+from ds101.introspection.cell_syntax import RUN_FILE
 from ds101.labs.checking.api import Task, check, recording_checks
-from ds101.labs.loading.source_cells import RUN_FILE, Cell, parse, read_cells
+from ds101.labs.loading.source_cells import Cell, parse, read_cells
 from ds101.labs.loading.statement_timeout import run_with_timeout
 from ds101.labs.specification import find_lab
 from ds101.model.node import Node
