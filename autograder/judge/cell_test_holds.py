@@ -21,7 +21,7 @@ from autograder.sandbox.notebook_runner import CellRun
 
 # The errors that correct code can raise only because it runs on the grading machine, each with what the code needs.
 MACHINE_ERRORS = {
-    "ModuleNotFoundError": "a package that is not installed on the grading machine",
+    "ModuleNotFoundError": "a module that is neither next to the notebook nor installed on the grading machine",
     "ImportError": "a package that cannot be imported on the grading machine",
     "FileNotFoundError": "a file that does not exist on the grading machine",
     "PermissionError": "a file that it may not use on the grading machine",

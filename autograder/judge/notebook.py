@@ -43,7 +43,10 @@ from ds101.labs.specification import find_lab
 
 GradingTask = tuple[Question, Solution | None, str]  # The string explains why the solution is missing, if it is.
 NO_MODULE = re.compile(r"No module named '([\w.]{1,80})'")
-NOT_INSTALLED = "{} is not installed on the grading machine. See docs/instructors/setup.md for how to add packages."
+MISSING_MODULE = (
+    "{} is neither in the submission's folder for this lab nor installed on the grading machine. If it is the "
+    "student's own file, put it in that folder, and grade again. To add a package, see docs/instructors/setup.md."
+)
 
 
 def warm_up(lab: str) -> None:
@@ -112,11 +115,11 @@ def _name_of(cell: NotebookNode) -> str:
 
 
 def _missing_packages(notebook: NotebookNode) -> list[str]:
-    """Return a note for each package that a cell reported as missing."""
+    """Return a note for each module that a cell reported as missing."""
     outputs = [output for cell in notebook.cells for output in cell.get("outputs", [])]
     names = {name: None for output in outputs for name in WARNING_PATTERN.findall(str(output.get("text")))}
     names |= {match[1]: None for output in outputs if (match := NO_MODULE.fullmatch(output.get("evalue", "")))}
-    return [NOT_INSTALLED.format(name) for name in names]
+    return [MISSING_MODULE.format(name) for name in names]
 
 
 def judge_notebook(

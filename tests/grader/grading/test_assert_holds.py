@@ -36,7 +36,7 @@ CASES = {
     "wrong_with_unrelated_error": ({"task": WRONG, "above": "import no_such_package"}, 0),
     "wrong_with_warning": ({"task": f"import warnings\n{WRONG.replace('return', 'warnings.warn(str(n)); return')}"}, 0),
     "missing_package": ({"task": f"import no_such_package\n{RIGHT}"}, "stopped with ModuleNotFoundError"),
-    "lazy_import": ({"task": inside("import no_such_package")}, "needs a package that is not installed"),
+    "lazy_import": ({"task": inside("import no_such_package")}, "needs a module that is neither next to"),
     "star_import": ({"above": "from no_such_package import *", "task": inside("floor(n)")}, "ModuleNotFoundError"),
     "prompt": ({"task": f"size = int(input())\n{RIGHT}"}, "stopped with StdinNotImplementedError"),
     "prompt_in_function": ({"task": inside("input()")}, "input"),

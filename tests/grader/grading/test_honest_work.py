@@ -190,8 +190,8 @@ def test_a_missing_package_affects_only_the_tasks_that_use_it(course: Course, so
     encode.source = encode.source.replace(original, "struct.pack('!I', len(zlib.decompress(zlib.compress(payload))))")
     result = execute(submit_files(course, source, {f"{LAB}/{LAB}.ipynb": notebook}).job)
     assert points(result) == {"check-encode": 4, "check-decoder": 11, "check-exchange": 7, "check-serve": None}
-    assert "needs no_such_package, which is not installed" in result.grades[-1].reason
-    assert any(note.startswith("no_such_package is not installed") for note in result.notes)
+    assert "needs no_such_package, which is neither next to the notebook nor installed" in result.grades[-1].reason
+    assert any(note.startswith("no_such_package is neither in the submission") for note in result.notes)
 
 
 @pytest.mark.extended
