@@ -6,7 +6,7 @@ from typing import ClassVar
 
 from ds101.errors import Mistake
 from ds101.model.messages import Message, Timer
-from ds101.model.node import Node
+from ds101.model.node import Node, log_for_checks
 
 SUSPECTS, TRUSTS = "verdict: suspect ", "verdict: trust "  # The checks read these log lines.
 
@@ -61,18 +61,19 @@ class Detector(Node):
 
     _suspected: frozenset[str] = frozenset()
     __ds101_shown_as__: ClassVar[dict[str, str]] = {"_suspected": "is_suspected"}
+    __ds101_reserved_logs__ = (SUSPECTS, TRUSTS)
 
     def suspect(self, peer: str) -> None:
         """Report that a peer seems to have crashed. If it is already suspected, nothing happens."""
         if not self.is_suspected(peer):
             self._suspected |= {peer}
-            self.log(SUSPECTS + peer)
+            log_for_checks(self, SUSPECTS + peer)
 
     def trust(self, peer: str) -> None:
         """Report that a peer seems to be running. If it is already trusted, nothing happens."""
         if self.is_suspected(peer):
             self._suspected -= {peer}
-            self.log(TRUSTS + peer)
+            log_for_checks(self, TRUSTS + peer)
 
     def is_suspected(self, peer: str) -> bool:
         """Return whether this node currently suspects a peer."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from ds101.model.messages import Message
-from ds101.model.node import Node, on
+from ds101.model.node import Node, log_for_checks, on
 
 SHOWS = "shows "  # The prefix of the trace's log line for a delivered post.
 
@@ -74,6 +74,7 @@ class Room(Node):
     """
 
     __ds101_shown_as__: ClassVar[dict[str, str]] = {"_screen": "screen"}
+    __ds101_reserved_logs__ = (SHOWS,)
 
     def say(self, text: str) -> None:
         """Handle a new post that a client wrote at this node."""
@@ -82,7 +83,7 @@ class Room(Node):
     def deliver(self, author: str, text: str) -> None:
         """Append a post to this node's screen."""
         self._screen = (*self._shown_so_far, (author, text))
-        self.log(f"{SHOWS}{author}: {text}")
+        log_for_checks(self, f"{SHOWS}{author}: {text}")
 
     @on(Say)
     def _say_once(self, request: Say, client: str) -> None:

@@ -17,12 +17,13 @@ from textwrap import shorten
 from typing import Any
 
 from ds101.errors import CrashKind, Ds101Error, HandlerTimeout, NotYet
+from ds101.event import IGNORED
 from ds101.introspection.source_location import user_frames
 from ds101.introspection.user_code import is_user_code
 from ds101.labs.specification import Parts
 from ds101.labs.stages.client_replies import has_fixed_replies
 from ds101.labs.stages.extra_messages import ROUTER, Router
-from ds101.model.node import Node, handler_for
+from ds101.model.node import Node, handler_for, reserving_logs
 from ds101.model.type_discovery import discover_types
 from ds101.trace import Trace
 from ds101.trials.trial import Classes, Nodes, Settings
@@ -102,10 +103,12 @@ def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, known_types
     if known_types:
         mentioned = discover_types(*classes.values())
         members["_known_types"] = tuple(kind for kind in known_types if kind.__name__ not in mentioned)
-    adapted = {
-        cls: _subclass(cls, members) if issubclass(cls, student_classes) else _guarded(cls, students)
-        for cls in dict.fromkeys(classes.values())
-    }
+    adapted = {}
+    for cls in dict.fromkeys(classes.values()):
+        if issubclass(cls, student_classes):
+            adapted[cls] = _subclass(cls, members | reserving_logs(cls, IGNORED))
+        else:
+            adapted[cls] = _guarded(cls, students)
     return {name: adapted[cls] for name, cls in classes.items()} if classes is nodes else adapted[nodes]
 
 

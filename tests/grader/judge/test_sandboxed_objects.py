@@ -12,6 +12,7 @@ from unusual_clocks import CLOCKS, SeenBy
 from ds101 import Call, Mistake, Node, Simulation, on
 from ds101.explorer import explore
 from ds101.labs import judge
+from ds101.labs.lab05 import Room
 from ds101.labs.lab10 import Read, Value, Write
 from ds101.trials.generator import GeneratedTrials, TrialGenerator
 
@@ -38,6 +39,19 @@ def test_subclasses_of_dict_and_str_are_accepted_as_return_values(pool: Any) -> 
     parts = pool("lab05", VectorClock, relation)
     assert parts["relation"]({}, {}) == "before"
     assert parts["VectorClock"]("n1", ("n1", "n2")).tick() == {"n1": 1, "n2": 0}
+
+
+def test_a_students_log_line_still_differs_from_the_labs_after_the_trip(pool: Any) -> None:
+    class CausalBroadcast(Room):
+        def start(self) -> None:
+            self.log("shows n1: Hello")
+            self.deliver("n1", "Hello")
+
+    CausalBroadcast.__module__ = "__main__"
+    with Simulation(pool("lab05", CausalBroadcast)["CausalBroadcast"], n=1) as world:
+        world.wait(0.01)
+    lines = [event.detail for event in world.trace if event.kind == "log"]
+    assert lines == ["note: shows n1: Hello", "shows n1: Hello"]
 
 
 @pytest.mark.extended
