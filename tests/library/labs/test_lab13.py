@@ -283,6 +283,25 @@ def test_a_reply_must_match_the_committed_log_unless_the_client_has_moved_on() -
     assert not error(("ada.1", "n1", later), ("ada.2", "n1", write, Reply(None)))
 
 
+@pytest.mark.parametrize(
+    ("heartbeat", "value", "verdict"),
+    [
+        (sends(1, (2, 1), committed=1), "a", HOLDS),
+        (sends(1, (0, 0), committed=1), "a", HOLDS),
+        (sends(1, (2, 1), committed=1), "b", BROKEN),
+        (sends(1, (2, 1)), "a", BROKEN),
+        (sends(2, (2, 2), committed=1), "a", BROKEN),  # This leader's first entry may be a different one.
+    ],
+)
+def test_a_retry_may_be_answered_once_a_test_peer_has_committed_it(
+    heartbeat: AppendEntries, value: str, verdict: Verdict
+) -> None:
+    retry = Request("ada", 1, "x", "a"), Reply(value)
+    leads = sends(3, (0, 0))  # Without a leader, the result would be inconclusive.
+    run = answered((sends(1, (0, 0), 1, 1), YES), (heartbeat, None), retry, (Vote(3, True), leads))
+    assert Monitor(run).result(RuleGroup.REPLY).verdict is verdict
+
+
 def test_a_reconstructed_message_is_inconclusive() -> None:
     builder = TraceBuilder(NODES)
     builder.message("n1", "n2", sends(3, (0, 0)), detail="reconstructed")
