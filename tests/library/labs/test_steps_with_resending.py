@@ -50,7 +50,7 @@ def failures(name, part, source):
     ],
 )
 def test_a_solution_that_resends_its_messages_passes_every_step(name, part, delay):
-    source, _, _ = reference_source(name).partition(f'\ncheck("{name}", {part}')
+    source, _, _ = reference_source(name).rpartition("\ncheck(")  # The experiment follows the last check.
     source = source.replace("self.send(", "send_twice(self, ")
     source = source.replace("self.broadcast(", "broadcast_twice(self, ")
     assert failures(name, part, source + RESENDING.format(part=part, delay=delay)) == []
