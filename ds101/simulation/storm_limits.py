@@ -16,6 +16,7 @@ class StormLimits:
     def __init__(self, max_events: int | None, max_bytes: int | None) -> None:
         self.max_events = max_events
         self.max_bytes = max_bytes
+        self.check_after = max_events
         self.are_set = max_events is not None or max_bytes is not None
 
     def max_zero_delay_actions(self, node_count: int) -> int:
@@ -34,16 +35,26 @@ class StormLimits:
                     f"More than {self.max_bytes / 1e6:,.0f} MB had been sent after {network.queue.now:.2f} s. Look for "
                     "messages that keep growing or that are resent without end."
                 )
-            if self.max_events is not None and network.record.count > self.max_events:
-                if network.queue.undelayed > self.max_events / 4:
-                    raise zero_delay_error(network)
-                raise MessageStorm(
-                    f"More than {self.max_events:,} events had occurred after {network.queue.now:.2f} s, so messages "
-                    "or timers keep multiplying. Look for a handler that replies to a reply."
-                )
+            if self.check_after is not None and network.record.count > self.check_after:
+                self.check_events(network)
             return condition is not None and condition()
 
         return is_met
+
+    def check_events(self, network: SimulatedNetwork) -> None:
+        """Stop a run that has more than `check_after` events. A subclass may raise that number instead."""
+        assert self.max_events is not None
+        raise storm_error(network, self.max_events)
+
+
+def storm_error(network: SimulatedNetwork, max_events: int) -> MessageStorm:
+    """Return the error for a run that has exceeded a limit on events."""
+    if network.queue.undelayed > max_events / 4:
+        return zero_delay_error(network)
+    return MessageStorm(
+        f"More than {max_events:,} events had occurred after {network.queue.now:.2f} s, so messages "
+        "or timers keep multiplying. Look for a handler that replies to a reply."
+    )
 
 
 def zero_delay_error(network: SimulatedNetwork) -> MessageStorm:

@@ -23,9 +23,9 @@ from ds101.labs.lab14.stages import READ_BENCHMARK
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import CALL_TIMEOUT, MAX_BYTES, MAX_EVENTS, NodesOf, answers_by_node
 from ds101.labs.specification import Parts
+from ds101.labs.stages.event_limits import LabSimulation
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.student_nodes import Measure
-from ds101.simulation import Simulation
 from ds101.text import join_names
 from ds101.trials import Run, Trial
 from ds101.trials.fault_schedule import FaultSchedule
@@ -334,7 +334,7 @@ FAST_LADDER = Ladder("FastStore", nodes=_nodes("FastStore", NODES))
 def _measure(example: Example, trial: Trial, story: str, measure: Callable[[Run], Measurement]) -> Measurement:
     """Run a graded benchmark or its beginning. Another workload could fail a solution that meets the targets."""
     example.lines[:] = [story]
-    simulation = partial(Simulation, latency=trial.latency, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
+    simulation = partial(LabSimulation, latency=trial.latency, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
     run = trial.run_unchecked(nodes_for(READ_BENCHMARK, example.parts), simulation)
     if run.error:
         raise run.error

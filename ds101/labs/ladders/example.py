@@ -114,8 +114,8 @@ class Example:
         return self._simulate(nodes or self._nodes, seed)
 
     def _simulate(self, nodes: NodesOf | None, seed: int) -> Simulation:
+        from ds101.labs.stages.event_limits import LabSimulation
         from ds101.labs.stages.harness_nodes import nodes_for
-        from ds101.simulation.simulation import Simulation
         from ds101.world.step_observer import observing_steps, step_observer
 
         if nodes is None:
@@ -126,7 +126,7 @@ class Example:
         self.classes = classes
         self.simulations += 1
         with observing_steps(step_observer.get() if self._observed in (0, self.simulations) else None):
-            self._world = Simulation(named, seed=seed, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
+            self._world = LabSimulation(named, seed=seed, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
         return self._world
 
     def close(self) -> None:

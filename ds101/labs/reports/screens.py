@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from html import escape
 from typing import Any
 
@@ -13,7 +13,7 @@ from ds101.host import Display, notebook_display
 from ds101.labs.reports.card.composition import NOT_COUNTED, footer_of
 from ds101.labs.reports.card.html_layout import card_html, footer_html
 from ds101.labs.reports.card.model import Card, Footer
-from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, points_text
+from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, note_text, points_text
 from ds101.labs.reports.report import Report
 from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.reports.standing import Standing
@@ -113,11 +113,13 @@ class Terminal:
         # The stream is fixed, because a run redirects `sys.stderr` to collect the student's output.
         self._status = Console(file=sys.stderr).status("", spinner="line", refresh_per_second=4)
         self._draft = ""
+        self._polling_note = ""
         self._printed: list[str] = []
 
     def show_card(self, card: Card) -> None:
         """Print the final card."""
-        self._print(head_text(card), body_text(card))
+        notes = tuple(note for note in card.notes if note != self._polling_note)
+        self._print(head_text(card), body_text(replace(card, notes=notes)))
 
     def show_head(self, card: Card) -> None:
         """Print the headline and the hint of a card whose evidence is not ready."""
@@ -132,9 +134,12 @@ class Terminal:
         self._print(footer.points)
 
     def show_progress(self, report: Report) -> None:
-        """Update the status, unless the output is redirected."""
+        """Print a new note about polling, and update the status unless the output is redirected."""
         from rich.text import Text
 
+        if report.polling_note != self._polling_note:
+            self._polling_note = report.polling_note
+            self._print(note_text(report.polling_note))
         if self._status.console.is_terminal and report.current:
             count = f"{len(report.findings)} of {len(report.asked)} checked"
             progress = plain(f"{count} · {report.current.display_name}: {report.progress_message}")
@@ -143,6 +148,8 @@ class Terminal:
 
     def show_points(self, report: Report, standing: Standing | None) -> None:
         """Print the score, or all of a verbose report."""
+        if self._polling_note:  # It has already been printed.
+            report = replace(report, polling_note="")
         if report.verbose:
             last_lines = "\n".join(standing.lines if standing else ())
             self._print(ladder_text(report.lab, report.climbs), report.text(), last_lines)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ds101.checks.result import CheckResult, Requirement, broken, to_do
+from ds101.checks.result import CheckResult, Requirement, broken, inconclusive, to_do
 from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
 from ds101.labs.functions.formatting import with_crash
+from ds101.labs.stages.event_limits import TooManyFiringsError
 from ds101.model.crashes import crash_in, crash_of, node_error
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
@@ -14,6 +15,7 @@ VIOLATION_HINT = "Compare this message with the lab's API table. Why did your no
 LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
 FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
 MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
+TOO_MANY_FIRINGS = "too many firings"  # The evidence of a result that a steady timer has left inconclusive.
 
 # Every lab has these rules. A run that breaks one of them breaks all the properties of its stage.
 # A rule needs no denial if its results carry a `Crash`, from which a report takes its title.
@@ -58,6 +60,8 @@ RULES = {
 
 def explain_crash(error: BaseException) -> CheckResult:
     """Return the result for a run in which a node crashed. If it raised `NotYet`, the result says what to write."""
+    if isinstance(error, TooManyFiringsError):
+        return inconclusive(str(error), evidence=TOO_MANY_FIRINGS)
     if isinstance(error, MessageStorm):
         return breaking(BOUNDED_TRAFFIC if isinstance(error, TooMuchSentError) else NO_FLOOD, str(error))
     crash = crash_in(error)

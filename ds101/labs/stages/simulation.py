@@ -13,6 +13,7 @@ from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.base import Outcome, TrialStage
+from ds101.labs.stages.event_limits import LabSimulation
 from ds101.labs.stages.explain_failure import TrialFailure, relevant_part
 from ds101.labs.stages.model_check import explored_stages
 from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to_violation
@@ -25,7 +26,7 @@ from ds101.trials.shrink_budget import ShrinkBudget
 from ds101.trials.trial import Nodes, trial_from
 from ds101.world.watchdog import handler_timeout
 
-# These limits apply to each trial. Correct solutions stay well below them even in a lab's largest trials.
+# These limits apply to each trial. event_limits.py explains which events count.
 # Decoding 20 MB of messages already takes 1 GB of memory.
 MAX_EVENTS, MAX_BYTES = 100_000, 20_000_000
 # A correct but inefficient solution can exceed any limit in a large generated trial. Such a trial is abandoned early
@@ -64,8 +65,7 @@ class SimulationStage(TrialStage):
         simulations: list[Simulation] = []
 
         def simulate(*arguments: Any, **options: Any) -> Simulation:
-            options |= {"latency": trial.latency, "most_events": MAX_EVENTS, "most_bytes": max_bytes}
-            simulations.append(Simulation(*arguments, **options))
+            simulations.append(self._simulation(trial, *arguments, most_bytes=max_bytes, **options))
             return simulations[0]
 
         with handler_timeout():
@@ -74,6 +74,14 @@ class SimulationStage(TrialStage):
         record = simulations[0]._simulated.record
         record.discard(len(record.entries))
         return run
+
+    def _simulation(self, trial: Trial, *arguments: Any, **options: Any) -> Simulation:
+        # Abandoning a trial costs no points, so there every event counts. Completing such a trial would take long,
+        # and it could lower a score that an earlier release gave.
+        allows_polling = not self.may_abandon(trial)
+        return LabSimulation(
+            *arguments, latency=trial.latency, most_events=MAX_EVENTS, allows_polling=allows_polling, **options
+        )
 
     def may_abandon(self, trial: Trial) -> bool:
         """Return whether a solution may exceed the limits on events and bytes in this trial."""
@@ -118,7 +126,7 @@ class SimulationStage(TrialStage):
 
     def run_watched(self, nodes: Nodes, trial: Trial) -> Run:
         """Run a trial within a check's limits, and record the state changes unless there are too many events."""
-        world = partial(Simulation, latency=trial.latency, watch=True, most_events=MAX_EVENTS, most_bytes=MAX_BYTES)
+        world = partial(self._simulation, trial, watch=True, most_bytes=MAX_BYTES)
         with handler_timeout():
             run = trial.run_unchecked(nodes, world)
         # The changes count as events, so only a run without them can tell whether this is a flood.

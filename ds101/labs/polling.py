@@ -1,0 +1,125 @@
+"""Measure how much of a check goes to a solution's steady timers, and suggest a better period if it polls."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import NamedTuple
+
+from ds101.labs.checks_version import is_built_in
+from ds101.units import Seconds
+
+# For each lab or task, one of its settings, and the number of polls in that time that is enough for its deadlines.
+BETTER_PERIODS = {
+    "lab03": ("PERIOD", 10),
+    "lab03.Prober": ("PERIOD", 25),  # A probe's timers may be off by only a twentieth of a round.
+    "lab03.Swim": ("PERIOD", 25),
+    "lab07": ("TASK_TIMEOUT", 10),
+    "lab11": ("PERIOD", 4),
+    "lab12": ("ELECTION_TIMEOUT", 10),
+    "lab13": ("ELECTION_TIMEOUT", 10),
+    "lab14": ("HEARTBEAT_INTERVAL", 5),
+}
+SHORT_PERIOD = 0.015  # In seconds. In any other lab, a timer with a shorter period counts as polling.
+ROUNDING_MARGIN = 0.99
+NOTICEABLE_FIRINGS = 5_000  # These take a fraction of a second, so the note comes before the long wait.
+MANY_FIRINGS = 50_000  # A single run with this many is slow, whatever the period.
+
+
+class TimerLoad(NamedTuple):
+    """The work that steady timers caused in one simulation.
+
+    Attributes:
+        handler_runs: The number of messages and timers that were handled.
+        firings: The number of those that were steady timers.
+        timer: The type of the most frequent steady timer.
+        period: That timer's typical delay.
+        node_class: The class of its node, which has the trial's settings.
+    """
+
+    handler_runs: int
+    firings: int = 0
+    timer: str = ""
+    period: Seconds = 0.0
+    node_class: type | None = None
+
+    @property
+    def is_mostly_timers(self) -> bool:
+        """Whether steady timers account for most of the handler runs."""
+        return self.firings > self.handler_runs / 2
+
+    @property
+    def description(self) -> str:
+        """A clause that names the most frequent timer and its period."""
+        milliseconds = float(f"{1000 * self.period:.3g}")
+        return f"the timer `{self.timer}` fires about every {milliseconds:g} ms"
+
+
+class TimerUsage:
+    """The loads of the simulations that a check has run in this process."""
+
+    def __init__(self) -> None:
+        self.loads: list[TimerLoad] = []
+        self._examined = 0
+        self._polls = 0
+        self._note = ""
+
+    def total(self) -> TimerLoad:
+        """Return the sum of the loads, with the timer of the heaviest one."""
+        heaviest = max(self.loads, key=lambda load: load.firings, default=TimerLoad(0))
+        return heaviest._replace(
+            handler_runs=sum(load.handler_runs for load in self.loads),
+            firings=sum(load.firings for load in self.loads),
+        )
+
+    def note(self, lab: str) -> str:
+        """Return the advice for a solution whose polling slows down the check, or an empty string."""
+        for load in self.loads[self._examined :]:
+            if load.is_mostly_timers and not self._note:
+                self._examine(lab, load)
+        self._examined = len(self.loads)
+        return self._note
+
+    def _examine(self, lab: str, load: TimerLoad) -> None:
+        expression, better_period = _better_period(lab, load.node_class)
+        is_short = 0 < load.period < ROUNDING_MARGIN * better_period
+        if is_short:
+            self._polls += load.firings
+        if self._polls >= NOTICEABLE_FIRINGS or load.firings >= MANY_FIRINGS:
+            period = f"a period of `{expression}`" if expression and is_short else "a longer period"
+            self._note = (
+                f"This check is slow, because {load.description}. Being slow costs no points. "
+                f"For a faster check, poll with {period}, or set a timer for the deadline itself."
+            )
+
+
+_usage: ContextVar[TimerUsage | None] = ContextVar("timer_usage", default=None)
+
+
+@contextmanager
+def measuring_timers(usage: TimerUsage) -> Iterator[None]:
+    """Add the load of each step and simulated trial in the block to `usage`, even if it is interrupted."""
+    token = _usage.set(usage)
+    try:
+        yield
+    finally:
+        _usage.reset(token)
+
+
+def report_load(measure: Callable[[], TimerLoad]) -> None:
+    """Measure a simulation's load, unless no `measuring_timers` block needs it."""
+    if (usage := _usage.get()) is not None:
+        usage.loads.append(measure())
+
+
+def _better_period(lab: str, node_class: type | None) -> tuple[str, Seconds]:
+    """Return the code for the period that a lab suggests, which may be empty, and its value for this class."""
+    if node_class is not None and lab in BETTER_PERIODS and is_built_in(lab):
+        setting, polls = BETTER_PERIODS.get(f"{lab}.{node_class.__name__}", BETTER_PERIODS[lab])
+        match getattr(node_class, setting, None):
+            case (int() | float() as minimum, _):
+                return f"self.{setting}[0] / {polls}", minimum / polls
+            case int() | float() as seconds:
+                return f"self.{setting} / {polls}", seconds / polls
+    return "", SHORT_PERIOD

@@ -1,0 +1,38 @@
+"""The judge holds a check whose time a steady timer has used up, but not one whose timers multiply."""
+
+import pytest
+from pollers import DOUBLING, every, with_timer
+
+from autograder.jobs import Limits, Question
+from autograder.judge import scoring
+from autograder.judge.solution import read_solution
+from autograder.judge.time_limit import OutOfTime
+from ds101.labs.checking.export_solution import MIME, serialize_solution
+from ds101.labs.stages.event_limits import LabLimits
+
+pytestmark = [pytest.mark.extended, pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
+PART = "AdaptiveDetector"
+
+
+def graded(handler):
+    solution = read_solution({MIME: serialize_solution({PART: with_timer("lab03", PART, handler)})})
+    return scoring.judge_question(Question("check", "lab03", (PART,), 5, 1, 1), solution, Limits())
+
+
+def test_a_check_is_held_if_its_time_runs_out_while_it_polls(monkeypatch):
+    def expire(*_):
+        raise OutOfTime
+
+    # A limit in seconds would expire at a point that depends on the machine.
+    monkeypatch.setattr(LabLimits, "check_events", expire)
+    grade = graded(every(0.001))
+    assert grade.points is None
+    assert not grade.retryable
+    assert "because the timer `Poll` fires about every 1 ms" in grade.reason
+
+
+def test_timers_that_multiply_get_a_final_zero(monkeypatch):
+    monkeypatch.setattr("ds101.labs.stages.simulation.MAX_EVENTS", 4_000)
+    grade = graded(DOUBLING)
+    assert (grade.points, grade.reason) == (0, "")
+    assert "keep multiplying" in grade.text
