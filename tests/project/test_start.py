@@ -36,6 +36,7 @@ def build_editable(folder, settings=None, metadata=None):
 """
 # This runs the real uv. If the project has a file named "fault", it then runs that script too.
 UV_WRAPPER = """#!/bin/sh
+case "$*" in *--system-certs*) ;; *) exit 1 ;; esac
 "{uv}" "$@" --offline || exit
 cd "$(dirname "$0")/../.."
 [ ! -e fault ] || . ./fault
@@ -238,7 +239,31 @@ def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(proje
     assert result.stdout.endswith("opened with ['start']\n")
     assert (moved / "labs/mine.txt").read_text(encoding="utf-8") == "a week's work"
     assert start(moved).stdout == "opened with ['start']\n"
+    assert not list(moved.glob(".venv-*"))
     moved.rename(project)
+
+
+@pytest.mark.extended
+def test_a_moved_course_opens_without_a_network_even_after_a_killed_start(project):
+    moved = project.rename(project.with_name("offline"))
+    (moved / ".venv").rename(moved / ".venv-previous")
+    (moved / ".venv").mkdir()
+    result = start(moved, PIP_FIND_LINKS="")
+    moved.rename(project)
+    assert result.stdout.endswith("the next start will try again.\nopened with ['start']\n")
+    assert not list(project.glob(".venv-*"))
+
+
+def test_an_interrupted_replacement_restores_the_environment(tmp_path, monkeypatch):
+    def interrupt(*arguments, **options):
+        raise KeyboardInterrupt
+
+    (tmp_path / ".venv").mkdir()
+    (tmp_path / ".venv/mine.py").touch()
+    monkeypatch.setattr(subprocess, "Popen", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))["prepare"](install_only=True)
+    assert list(tmp_path.glob(".venv*/*")) == [tmp_path / ".venv/mine.py"]
 
 
 @pytest.mark.extended
@@ -320,7 +345,7 @@ def uv_variables(project, tmp_path, monkeypatch):
 
 @pytest.mark.extended
 def test_uv_gets_pips_settings_with_pips_precedence(uv_variables, monkeypatch):
-    monkeypatch.setenv("PIP_DEFAULT_TIMEOUT", "3")
+    monkeypatch.setenv("PIP_DEFAULT_TIMEOUT", "2.5")
     monkeypatch.setenv("UV_INDEX_URL", "file:///other")
     variables = uv_variables(
         "[install]\ntimeout = 2\nfind-links = a\n  b\n"
