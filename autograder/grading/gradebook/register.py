@@ -25,6 +25,7 @@ from autograder.grading.gradebook.database import (
     database_errors,
     format_database_error,
 )
+from autograder.grading.gradebook.nbgrader_scores import has_manual_points, rescore_answers
 from autograder.grading.gradebook.notebook_changes import former_notebooks, update_notebooks
 from autograder.grading.graded_notebooks import graded_notebooks
 
@@ -46,10 +47,19 @@ def register(source: Source, book: Gradebook) -> list[str]:
     with book.transaction() as session:
         messages = list(update_notebooks(session, source))
         notebook = _notebook(session, source)
+        if notebook is not None and notebook.submissions:
+            unscored = [cell for cell in _manual_questions(source, notebook) if not cell.max_score]
+            if _describe(notebook) != wanted:
+                messages += _update(session, source, notebook, wanted)
+                session.flush()
+                session.expire(notebook)
+            # No submission runs again for an answer's points, and earlier releases held the answers worth none.
+            for cell in _manual_questions(source, notebook):
+                if cell in unscored or not cell.max_score:
+                    rescore_answers(cell)
+            return messages
         if notebook is not None and _describe(notebook) == wanted:
             return messages
-        if notebook is not None and notebook.submissions:
-            return [*messages, *_update(session, source, notebook, wanted)]
     with database_errors(db_url):
         try:
             source.register(db_url)
@@ -65,6 +75,11 @@ def has_other_points(source: Source, book: Gradebook) -> bool:
         if notebook is None or any(row is not notebook for row in former_notebooks(notebook.assignment, source)):
             return True
         return _points(_describe(notebook)) != _points(_current_cells(source))
+
+
+def _manual_questions(source: Source, notebook: Any) -> list[Any]:
+    checks = {question.grade_id for question in source.questions}
+    return [cell for cell in (*notebook.grade_cells, *notebook.task_cells) if cell.name not in checks]
 
 
 def _points(cells: Cells) -> dict[tuple[Any, str], float | None]:
@@ -133,6 +148,8 @@ def _update(session: Session, source: Source, notebook: Any, wanted: Cells) -> I
                 restore_cell(session, key, row, notebook.submissions)
         elif "max_score" in columns and row.max_score != columns["max_score"]:
             manual = [grade for grade in row.grades if grade.manual_score is not None]
+            if not columns["max_score"]:
+                manual = list(filter(has_manual_points, manual))
             for grade in manual:
                 grade.needs_manual_grade = True
             review = f" Its manual grades ({len(manual)}) were kept and need review." if manual else ""

@@ -25,7 +25,7 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import open_gradebook
 from autograder.grading.gradebook.grader_records import Entry, Import, agreed_points, imports_of, submission_numbers
 from autograder.grading.gradebook.groups import read_partners
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.gradebook.nbgrader_scores import NO_RESPONSE, submissions_of
 from autograder.grading.graded_notebooks import graded_notebooks
 from autograder.grading.names import name_key
 from autograder.grading.submissions.prepare import EDITED_LOCKED_CELL
@@ -247,7 +247,7 @@ def _stored_grades(
         grades: list[Grade] = [grade for grade in notebook.grades if grade.name in comments]
         for grade in grades:
             comment = comments[grade.name]
-            automatic = (comment.auto_comment or "").removeprefix("No response.").strip()
+            automatic = (comment.auto_comment or "").removeprefix(NO_RESPONSE).strip()
             stored = StoredGrade(
                 id=grade.id,
                 student=student,

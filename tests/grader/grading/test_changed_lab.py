@@ -226,3 +226,17 @@ def test_a_replaced_question_is_held_and_its_old_grade_returns_with_the_old_ques
     run(course)
     assert manual(course) == MANUAL
     assert "Well said." in feedback_page(course)
+
+
+def test_an_answer_is_held_only_while_it_is_worth_points(course: Course) -> None:
+    def held_with(points: int) -> set[str]:
+        configure(course, "reflection-patience", points=points)
+        run(course)
+        return {student for (student, _), (_, _, is_held) in scores(course).items() if is_held}
+
+    notebook = released()
+    cell(notebook, "reflection-patience").source = "A slow peer looks like a dead one."
+    submit(course, "bob", notebook=notebook)
+    assert held_with(0) == set()
+    assert held_with(2) == {"bob"}  # ada left this answer blank.
+    assert held_with(0) == set()
