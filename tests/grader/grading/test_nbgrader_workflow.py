@@ -199,8 +199,8 @@ def test_only_written_answers_have_no_automatic_score(course: Course) -> None:
 
 
 @pytest.fixture(scope="module")
-def server(course: Course) -> Iterator[Callable[[str], str]]:
-    """Start a Jupyter server with formgrader, and yield a function that fetches a page from it."""
+def server_url(course: Course) -> Iterator[str]:
+    """Start a Jupyter server with formgrader, and yield its address."""
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     process = subprocess.Popen(
@@ -209,17 +209,23 @@ def server(course: Course) -> Iterator[Callable[[str], str]]:
          "--ServerApp.jpserver_extensions=nbgrader.server_extensions.formgrader=True"],
         cwd=course.folder, env=course.environment, stderr=subprocess.DEVNULL,
     )  # fmt: skip
-
-    def page(path: str) -> str:
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}?token=letmein", timeout=30) as answer:
-            return str(answer.read().decode())
-
     try:
         _wait_for(port, process)
-        yield page
+        yield f"http://127.0.0.1:{port}"
     finally:
         process.terminate()
         process.wait(30)
+
+
+@pytest.fixture(scope="module")
+def server(server_url: str) -> Callable[[str], str]:
+    """Return a function that fetches a page from the server."""
+
+    def fetch(path: str) -> str:
+        with urllib.request.urlopen(f"{server_url}{path}?token=letmein", timeout=30) as answer:
+            return str(answer.read().decode())
+
+    return fetch
 
 
 def _wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
@@ -243,6 +249,23 @@ def test_formgrader_opens_and_shows_the_grades(server: Callable[[str], str]) -> 
     # Written answers need manual review unless they are blank.
     waiting = {submission["student"]: submission["needs_manual_grade"] for submission in submissions}
     assert (waiting[PERFECT], waiting["unchanged"]) == (True, False)
+
+
+@pytest.mark.browser
+def test_formgrader_opens_the_next_submission_at_the_same_field(server, server_url, page) -> None:
+    from playwright.sync_api import expect
+
+    submissions = json.loads(server(f"/formgrader/api/submitted_notebooks/{LAB}/{LAB}"))
+    first, second, *_ = sorted(submission["id"] for submission in submissions)
+    page.set_extra_http_headers({"Authorization": "token letmein"})
+    page.goto(f"{server_url}/formgrader/submissions/{first}/")
+    page.wait_for_function("() => formgrader.grades.loaded")
+    points = page.locator("input#reflection-limit")
+    points.click()
+    page.keyboard.press("Control+.")
+    page.wait_for_url(re.compile(second))
+    expect(points).to_be_focused()
+    expect(points).to_be_in_viewport()
 
 
 def test_formgrader_and_feedback_pages_contain_no_student_scripts(course: Course, server: Callable[[str], str]) -> None:
