@@ -50,6 +50,7 @@ WELL_TYPED_MESSAGES = Requirement(
     "Each field of a message has its declared type.",
     "Where does the sender get the value of that field, and are the arguments in the right order?",
 )
+SLOW_FAILURES = (HANDLER_RETURNS, NO_FLOOD, BOUNDED_TRAFFIC)  # A run that breaks one of these lasts until a limit.
 RULES = {
     CrashKind.MISTAKE: FOLLOWS_API,
     CrashKind.STUCK: HANDLER_RETURNS,

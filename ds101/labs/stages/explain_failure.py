@@ -15,7 +15,7 @@ from ds101.errors import Crash, Mistake
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Parts, Property, find_lab
 from ds101.labs.stages.base import TrialStage
-from ds101.labs.stages.crash_results import ALLOWED_MESSAGES, explain_crash
+from ds101.labs.stages.crash_results import ALLOWED_MESSAGES, SLOW_FAILURES, explain_crash
 from ds101.labs.stages.extra_messages import ignored_note
 from ds101.labs.stages.harness_nodes import nodes_for, without_harness_crash
 from ds101.labs.stages.malformed_sends import at_malformed_send
@@ -35,7 +35,8 @@ from ds101.trials.truncation import excerpt, truncate_at_violation
 MAX_SHRINK_WORK, MAX_SHRINK_RUNS = 100_000, 400  # The work is counted in events, and takes a few seconds.
 WORK_PER_SCRIPT_STEP = 1_500
 MAX_SCRIPT_WORK = 800_000
-FLOOD_EVENTS = 50_000  # A run with at least this many events counts as a message flood.
+MAX_EVENTS_TO_SHRINK = 100_000  # A solution that polls can have a longer run, which alone would use up the budget.
+FLOOD_EVENTS = 50_000  # A run with at least this many events is shown only in part.
 FLOOD_EVENTS_SHOWN = 200
 
 
@@ -62,12 +63,17 @@ class TrialFailure(Failure):
             result = replace(result, printed=self.run.printed or None)
             return explain_run(prop, result, self._slow_run(nodes, self.run).trace, self.replay_line(prop), classes)
         check = same_failure(prop, self.run)
-        with ShrinkBudget(self._shrink_work(), MAX_SHRINK_RUNS) as budget:
-            shrunk = self.shrink(prop, nodes, check, budget)
-        if shrunk:
-            line = ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, shrunk.line())
-            return explain_run(prop, self._shrunk_result(result, shrunk.answer), shrunk.run.trace, line, classes)
-        run = self.run if prop.is_liveness else truncate_at_violation(self.run, check)
+        run = self.run
+        if len(run.trace) > MAX_EVENTS_TO_SHRINK:
+            run = self._slow_run(nodes, run)
+        else:
+            with ShrinkBudget(self._shrink_work(), MAX_SHRINK_RUNS) as budget:
+                shrunk = self.shrink(prop, nodes, check, budget)
+            if shrunk:
+                line = ReplayLine(prop.title, self.stage.name, Runtime.SIMULATION, shrunk.line())
+                return explain_run(prop, self._shrunk_result(result, shrunk.answer), shrunk.run.trace, line, classes)
+        if not prop.is_liveness:
+            run = truncate_at_violation(run, check)
         result = replace(self._unshrunk_result(result, partial(check, run)), printed=self.run.printed or None)
         return explain_run(prop, result, run.trace, self.replay_line(prop), classes)
 
@@ -134,7 +140,9 @@ def explain_run(
         at_send = at_malformed_send(result, find_lab(prop.lab).field_rules, whole, classes)
         # The grader needs a crash as evidence, because it may hold the grade for review.
         result = replace(result, headline=at_send.headline) if isinstance(result.evidence, Crash) else at_send
-    trace = trace if len(trace) < FLOOD_EVENTS else trace.with_events(trace[:FLOOD_EVENTS_SHOWN])
+    if len(trace) >= FLOOD_EVENTS:
+        ends_at_violation = not prop.is_liveness and result.rule not in SLOW_FAILURES
+        trace = trace.with_events(trace[-FLOOD_EVENTS_SHOWN:] if ends_at_violation else trace[:FLOOD_EVENTS_SHOWN])
     trace = as_student_sees(trace, prop.lab, classes)
     return replace(result, steps=steps_with_sender(trace), draw=cache(picture_of(trace)), replay=str(line), trace=trace)
 

@@ -169,3 +169,16 @@ def test_a_solution_with_the_suggested_period_gets_no_note(period, has_note):
     with measuring_timers(usage):
         STAGE.run(type("Detector", (Steady,), {"PERIOD": period}), replace(TRIAL, seconds=20.0))
     assert bool(usage.note("lab03")) == has_note
+
+
+def test_a_run_that_is_too_long_to_shrink_still_has_its_leads(monkeypatch):
+    # The library's limit, which applies to shrinking, counts every event.
+    monkeypatch.setattr("ds101.trials.trial.MAX_EVENTS", 20)
+    monkeypatch.setattr("ds101.labs.stages.explain_failure.MAX_EVENTS_TO_SHRINK", 10)
+    monkeypatch.setattr("ds101.debugger.analysis.SECONDS", 60)
+    monkeypatch.setattr("ds101.labs.stages.investigation.similar_runs", lambda *_: iter(()))
+    monkeypatch.setattr("ds101.labs.stages.investigation.other_runs", lambda *_: iter(()))
+    hasty = with_timer("lab03", "FixedDetector", "self.suspect(self.peers[0])")
+    report = judge("lab03", hasty, worlds=frozenset({"simulation"})).investigated()
+    assert report.why_no_leads == ""
+    assert report.debugger.leads
