@@ -69,8 +69,8 @@ moving_shard()
 #
 # An adversary partitions the network, crashes nodes after their storage writes, delays timers and replays old messages.
 # Other trials use random faults, also on real processes. The checks judge only what clients see, exceptions, and
-# measured costs. A simulated run must stay below 100,000 events and 20 MB of messages, so do not poll more often than
-# every 20 ms.
+# measured costs. A simulated run must stay below 100,000 message events (sends, deliveries and losses) and 20 MB of
+# messages. A steady timer does not count, but polling more often than every 20 ms makes the check slow.
 #
 # **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. Before you
 # submit, add `seeds=5` to each `check`.
