@@ -353,7 +353,7 @@ def _copies(events: Sequence[Event]) -> set[str]:
 
 
 def _consequences(events: Sequence[Event]) -> set[str]:
-    """Return the IDs of the first event and of all that it has caused, directly or through timers and messages."""
+    """Return the IDs of the first event and of the events that it has caused, directly or indirectly."""
     caused = {event.id for event in events[:1]}
     for event in events:
         if event.cause in caused:
