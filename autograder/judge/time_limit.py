@@ -33,6 +33,10 @@ def time_limit(seconds: float) -> Iterator[None]:
     signal.setitimer(signal.ITIMER_REAL, max(seconds, 0.001), REPEAT_INTERVAL)
     try:
         yield
+    except Exception:
+        # An interrupted request leaves its reply in the connection, which makes a later request fail.
+        if not expired:
+            raise
     finally:
         armed = False
         signal.setitimer(signal.ITIMER_REAL, 0)

@@ -1,12 +1,16 @@
 """The judge holds a check whose time a steady timer has used up, but not one whose timers multiply."""
 
+from contextlib import suppress
+from threading import Event
+
 import pytest
 from pollers import DOUBLING, every, with_timer
 
 from autograder.jobs import Limits, Question
 from autograder.judge import scoring
+from autograder.judge.errors import ProtocolError
 from autograder.judge.solution import read_solution
-from autograder.judge.time_limit import OutOfTime
+from autograder.judge.time_limit import OutOfTime, time_limit
 from ds101.labs.checking.export_solution import MIME, serialize_solution
 from ds101.labs.stages.event_limits import LabLimits
 
@@ -29,6 +33,16 @@ def test_a_check_is_held_if_its_time_runs_out_while_it_polls(monkeypatch):
     assert grade.points is None
     assert not grade.retryable
     assert "because the timer `Poll` fires about every 1 ms" in grade.reason
+
+
+def test_an_error_that_follows_the_time_limit_counts_as_a_timeout():
+    def interrupted_request():
+        with suppress(OutOfTime):  # A simulated node catches every exception of its handler.
+            Event().wait(60)
+        raise ProtocolError("the reply does not match the request")
+
+    with pytest.raises(OutOfTime), time_limit(0.1):
+        interrupted_request()
 
 
 def test_timers_that_multiply_get_a_final_zero(monkeypatch):
