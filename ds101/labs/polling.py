@@ -23,6 +23,7 @@ BETTER_PERIODS = {
 }
 SHORT_PERIOD = 0.015  # In seconds. In any other lab, a timer with a shorter period counts as polling.
 ROUNDING_MARGIN = 0.99
+FEW_FIRINGS = 500  # Runs with fewer are ignored, so that ordinary timers do not add up over many seeds.
 NOTICEABLE_FIRINGS = 5_000  # These take a fraction of a second, so the note comes before the long wait.
 MANY_FIRINGS = 50_000  # A single run with this many is slow, whatever the period.
 
@@ -76,7 +77,7 @@ class TimerUsage:
     def note(self, lab: str) -> str:
         """Return the advice for a solution whose polling slows down the check, or an empty string."""
         for load in self.loads[self._examined :]:
-            if load.is_mostly_timers and not self._note:
+            if load.is_mostly_timers and load.firings >= FEW_FIRINGS and not self._note:
                 self._examine(lab, load)
         self._examined = len(self.loads)
         return self._note

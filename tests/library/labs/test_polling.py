@@ -84,6 +84,12 @@ class Busy(Steady):
         self.add_timer(1e-6)
 
 
+class LoggingInALoop(Steady):
+    def tick(self, timer):
+        for _ in range(LIMIT * 3 // 2):
+            self.log("Still waiting.")
+
+
 class Echoing(Steady):
     def start(self):
         super().start()
@@ -106,7 +112,7 @@ def test_steady_timers_do_not_count_toward_the_limit(low_limit, node):
     assert len(run.trace) > 4 * LIMIT
 
 
-@pytest.mark.parametrize("node", [Doubling, Leaking, WithoutDelay, Busy, Echoing])
+@pytest.mark.parametrize("node", [Doubling, Leaking, WithoutDelay, Busy, LoggingInALoop, Echoing])
 def test_a_storm_is_stopped_near_the_limit(low_limit, node):
     run = STAGE.run(node, TRIAL)
     assert explain_crash(run.error).rule is NO_FLOOD
@@ -182,3 +188,10 @@ def test_a_run_that_is_too_long_to_shrink_still_has_its_leads(monkeypatch):
     report = judge("lab03", hasty, worlds=frozenset({"simulation"})).investigated()
     assert report.why_no_leads == ""
     assert report.debugger.leads
+
+
+def test_a_run_that_polls_keeps_its_whole_trace():
+    with event_limits.LabSimulation(Steady, n=3, most_events=LIMIT, most_bytes=1, trace_limit=LIMIT) as world:
+        world.wait(30)
+    assert len(world.trace) > 4 * LIMIT
+    assert world.trace[0].kind == "start"
