@@ -51,6 +51,7 @@ class SandboxedNode(Node):
     """The base class of all node stubs."""
 
     __slots__ = __ds101_private__ = ("_incarnation",)  # This attribute is not part of the node's state.
+    __ds101_sandboxed__ = True
     __ds101_keeps_messages_intact__ = True  # The simulation may therefore decode each body only once.
     _part: ClassVar[str] = ""
     _world: ClassVar[int] = 0  # the index among the worlds that run in parallel

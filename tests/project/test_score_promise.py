@@ -1,37 +1,47 @@
-"""Within a series of releases, such as 1.0.x, no honest solution's score falls."""
+"""Within an edition of the checks, no honest solution's score falls."""
 
 import json
+import shutil
 
 import pytest
 import score_promise
-from score_promise import ADVICE, PROMISE, broken_promises, current_scores, differences, fallen_scores, may_record
+from lab_digests import is_release
+from score_promise import ADVICE, broken_promises, current_scores, differences, fallen_scores, is_final, read_record
 
 from ds101 import __version__
+from ds101.labs.checks_version import VERSIONS
+from ds101.labs.editions import EDITIONS, FIRST, NEWEST
 
-RECORD = json.loads(PROMISE.read_text(encoding="utf-8"))
 FRESH_RECORD = "Run `make versions`."
-HINT = FRESH_RECORD if may_record(RECORD["release"], __version__) else ADVICE
 
 
-def test_the_record_comes_from_the_first_release_of_this_series():
-    first_release = score_promise.first_release_of(__version__)
-    # Until the checks get stricter, the development version of a minor release keeps the record of the last series.
-    is_next_series = __version__.startswith(f"{first_release}.dev") and may_record(RECORD["release"], __version__)
-    assert RECORD["release"] == first_release or is_next_series, FRESH_RECORD
+def hint(edition):
+    return ADVICE if is_final(read_record(edition)) else FRESH_RECORD
+
+
+@pytest.mark.parametrize("edition", EDITIONS)
+def test_the_record_of_a_released_edition_comes_from_its_first_release(edition):
+    is_unreleased = __version__.startswith(f"{edition}.0") and not is_release(__version__)
+    assert read_record(edition)["release"] == (__version__ if is_unreleased else f"{edition}.0"), FRESH_RECORD
+
+
+def test_the_newest_record_covers_every_lab():
+    assert read_record(NEWEST)["labs"].keys() == VERSIONS.keys(), FRESH_RECORD
 
 
 @pytest.mark.slow
-def test_no_trial_rule_or_property_has_been_added_and_the_points_are_the_same():
-    assert list(broken_promises(RECORD)) == [], HINT
+@pytest.mark.parametrize("edition", EDITIONS)
+def test_no_trial_rule_step_or_property_has_been_added_and_the_points_are_the_same(edition):
+    assert list(broken_promises(edition)) == [], hint(edition)
 
 
-@pytest.mark.in_ci("lab01", "lab05")
+@pytest.mark.in_ci("1.1-lab01", "1.1-lab05", "1.2-lab05")
 @pytest.mark.extended
-@pytest.mark.parametrize("lab", RECORD["labs"])
-def test_no_recorded_score_has_fallen(lab):
-    promised = RECORD["labs"][lab]
+@pytest.mark.parametrize(("edition", "lab"), [(each, lab) for each in EDITIONS for lab in read_record(each)["labs"]])
+def test_no_recorded_score_has_fallen(edition, lab):
+    promised = read_record(edition)["labs"][lab]
     assert promised["scores"]
-    assert list(fallen_scores(promised, current_scores(lab, promised))) == [], HINT
+    assert list(fallen_scores(promised, current_scores(lab, promised, edition))) == [], hint(edition)
 
 
 @pytest.mark.parametrize(
@@ -43,62 +53,46 @@ def test_no_recorded_score_has_fallen(lab):
         ({"points": {"safety": 2}}, ["The properties or their points have changed."]),
         ({"points": {"safety": 1, "liveness": 0}}, ["The properties or their points have changed."]),
         ({"rules": 6}, ["A rule has been added."]),
+        ({"steps": {"Server": "other"}}, ["The graded steps have changed."]),
         ({"rules": 4}, []),
     ],
 )
-def test_a_patch_release_may_only_remove_a_rule(change, messages):
+def test_a_later_release_may_only_remove_a_rule(change, messages):
     promised = {"trials": "digest", "scripts": "digest", "seeds": {"check": 1}, "rules": 5, "points": {"safety": 1}}
     assert list(differences(promised, promised | change)) == messages
 
 
-@pytest.mark.parametrize(
-    ("recorded", "version", "is_allowed"),
-    [
-        ("1.0.0.dev0", "1.0.0.dev0", True),
-        ("1.0.0.dev0", "1.0.0", True),
-        ("1.0.0", "1.0.0", False),
-        ("1.0.0", "1.0.1.dev0", False),
-        ("1.0.0", "1.0.1", False),
-        ("1.0.0.dev0", "1.0.1", False),
-        ("1.0.0", "1.1.0.dev0", True),
-    ],
-)
-def test_the_record_is_final_from_the_first_release_of_a_series(recorded, version, is_allowed):
-    assert may_record(recorded, version) == is_allowed
-
-
 @pytest.fixture
-def patch_release(tmp_path, monkeypatch):
-    """Provide a function that runs `make versions` for 1.0.1, with an edited record of one task of lab05."""
-    path, recorded = tmp_path / "record.json", RECORD["labs"]["lab05"]
+def later_release(tmp_path, monkeypatch):
+    """Provide a function that runs `make versions` with an edited record of one task of lab05."""
+    shutil.copytree(score_promise.RECORDS, tmp_path, dirs_exist_ok=True)
+    path, recorded = tmp_path / f"{FIRST}.json", read_record(FIRST)["labs"]["lab05"]
     name, score = next(iter(recorded["scores"].items()))
-    monkeypatch.setattr(score_promise, "PROMISE", path)
-    monkeypatch.setattr(score_promise, "VERSIONS", {"lab05": score_promise.VERSIONS["lab05"]})
-    monkeypatch.setattr(score_promise, "__version__", "1.0.1")
+    monkeypatch.setattr(score_promise, "RECORDS", tmp_path)
 
     def record_with(rules, points):
         scores = {name: score | {"points": score["points"] + points}}
         return {
-            "release": "1.0.0",
+            "release": "1.1.0",
             "labs": {"lab05": recorded | {"rules": recorded["rules"] + rules, "scores": scores}},
         }
 
     def is_up_to_date_after_running(rules=0, points=0):
         path.write_text(json.dumps(record_with(rules, points)), encoding="utf-8")
-        score_promise.main()
+        score_promise.main([FIRST])
         return json.loads(path.read_text(encoding="utf-8")) == record_with(0, 0)
 
     return is_up_to_date_after_running
 
 
 @pytest.mark.slow
-def test_a_patch_release_cannot_record_stricter_checks(patch_release):
+def test_a_later_release_cannot_record_stricter_checks(later_release):
     with pytest.raises(SystemExit, match="lab05: A rule has been added"):
-        patch_release(rules=-1)
+        later_release(rules=-1)
     with pytest.raises(SystemExit, match=r"lab05: The score of .* has fallen"):
-        patch_release(points=1)
+        later_release(points=1)
 
 
 @pytest.mark.slow
-def test_a_patch_release_records_what_it_has_relaxed(patch_release):
-    assert patch_release(rules=1, points=-1)
+def test_a_later_release_records_what_it_has_relaxed(later_release):
+    assert later_release(rules=1, points=-1)

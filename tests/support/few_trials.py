@@ -39,7 +39,7 @@ class FewTrials(StageEvaluator):
         kind = runner.stage.kind
         if sum(other.runs for other in self._runners.values() if other.stage.kind == kind) < self._minimum[kind]:
             return True
-        stages = [stage for stage in prop.data["stages"] if stage.kind in (kind, "simulation")]
+        stages = [stage for stage in prop.stages if stage.name in self._runners and stage.kind in (kind, "simulation")]
         outcomes = [self._runners[stage.name].outcomes[prop.title] for stage in stages]
         if missing_evidence(outcomes):
             return True

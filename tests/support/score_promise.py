@@ -1,7 +1,7 @@
-"""The record that keeps honest scores from falling within a series of releases, such as 1.0.x.
+"""The records that keep honest scores from falling within an edition of the checks.
 
-`make versions` runs this file. It rewrites the record until the first release of a series. Afterward, it records only
-higher scores and fewer rules, so that no patch release can be stricter than the one before it.
+`make versions` runs this file. It rewrites an edition's record until that edition is released. Afterward, it records
+only higher scores and fewer rules, so that no release can be stricter than the one before it.
 
 `docs/compatibility.md` states the promise, and `tests/project/test_score_promise.py` enforces it.
 """
@@ -11,34 +11,39 @@ from __future__ import annotations
 import json
 import lzma
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import partial
 from hashlib import sha256
 from itertools import islice
 from random import Random
 from typing import Any
 
 import nbformat
-from lab_digests import RECORD, ROOT, plain, write_json
-from packaging.version import Version
+from lab_digests import ROOT, digest, grading_sizes, is_release, plain, write_json
 
 from autograder.grading.assignments.questions import questions_of
 from autograder.mutants import designs, mutants_of, parts_of
 from autograder.mutants.agreement import is_simulated
+from autograder.mutants.counterexamples import load_cases, property_of_line
 from autograder.mutants.operators import changed_source
 from autograder.mutants.rules import rules_of
 from autograder.mutants.runner import results_of, worker_pool
 from autograder.mutants.score import IN_MEMORY, seeded_sample
 from ds101 import __version__
+from ds101.labs.checking.api import with_step_credit
 from ds101.labs.checks_version import VERSIONS
+from ds101.labs.editions import EDITIONS, STEPS_COUNT_SINCE, includes
+from ds101.labs.ladders.ladder import Ladder
+from ds101.labs.replays.line import ReplayLine
+from ds101.labs.reports.report import Report
 from ds101.labs.solution_rules.any_design import accepting_any_design
-from ds101.labs.specification import Effort, find_lab
+from ds101.labs.specification import Effort, Lab, Parts, find_lab
 from ds101.labs.stages.base import stages_of
 from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.verdict import Verdict
 
-PROMISE = ROOT / "tests/project/score_promise.json"
+RECORDS = ROOT / "tests/project/editions"
 # The solutions are stored too. Otherwise, a stricter check would go unnoticed if they were adapted to it.
-SOURCES = ROOT / "tests/project/score_promise_sources.json.xz"
+SOURCES = "{}-sources.json.xz"
 OPPONENT = "alternative 1"  # The design that the adversaries attack.
 CANDIDATES = 3  # The number of listed mutants per task among which to look for one that earns some of its points.
 # Generated mutants that get full points, each with its task and design. Stricter checks would catch these first.
@@ -61,28 +66,43 @@ SURVIVORS = {
         "to one node fewer",
     ),
 }
-ADVICE = "A patch release must not do that. Undo the change, or keep it for the next minor release."
+ADVICE = "A released edition must not get stricter. Undo the change, or move it to a new edition with `since`."
 
 Checks = dict[str, Any]  # what the record holds about one lab
 Sources = dict[str, str]  # the source of each of a lab's solutions, by name
 
 
-def stored_sources() -> dict[str, Sources]:
+def read_record(edition: str) -> dict[str, Any]:
+    """Return an edition's record, which is empty before it is first written."""
+    path = RECORDS / f"{edition}.json"
+    return json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
+
+
+def is_final(record: dict[str, Any]) -> bool:
+    """Return whether a release has written a record."""
+    return bool(record) and is_release(record["release"])
+
+
+def stored_sources(edition: str) -> dict[str, Sources]:
     """Return the solutions of each lab as they were when the record was written."""
-    sources: dict[str, Sources] = json.loads(lzma.decompress(SOURCES.read_bytes()))
+    sources: dict[str, Sources] = json.loads(lzma.decompress((RECORDS / SOURCES.format(edition)).read_bytes()))
     return sources
 
 
-def checks_of(lab: str, sources: Sources) -> Checks:
-    """Describe the trials, rules and points of a lab, which are the same throughout a series."""
-    digests = json.loads(RECORD.read_text(encoding="utf-8"))  # `test_lab_versions.py` keeps this file current.
-    return {
-        "trials": digests[lab].get(str(VERSIONS[lab])),
-        "scripts": _digest_of_scripts(lab, sources[OPPONENT]),
+def checks_of(lab: str, sources: Sources, edition: str) -> Checks:
+    """Describe the trials, rules, points and graded steps of a lab in an edition."""
+    specification = find_lab(lab)
+    opponent = specification.parts_among(parts_of(lab, sources[OPPONENT], OPPONENT))
+    checks = {
+        "trials": digest(specification, grading_sizes(lab), edition),
+        "scripts": _digest_of_scripts(specification, opponent, edition),
         "seeds": _seeds_for_grading(lab),
-        "rules": len(rules_of(lab).names),  # The name of a rule may change when its code is refactored.
-        "points": {prop.title: prop.points for prop in find_lab(lab).properties},
+        "rules": _number_of_rules(lab, edition),  # The name of a rule may change when its code is refactored.
+        "points": {prop.title: prop.points for prop in specification.properties},
     }
+    if includes(edition, since=STEPS_COUNT_SINCE):
+        checks["steps"] = {each.part: _digest_of_steps(each, opponent, edition) for each in specification.ladders}
+    return checks
 
 
 def _seeds_for_grading(lab: str) -> dict[str, int]:
@@ -92,19 +112,43 @@ def _seeds_for_grading(lab: str) -> dict[str, int]:
     return {question.grade_id: question.seed for question in questions_of(cells, path.stem, b"secret")}
 
 
-def _digest_of_scripts(lab: str, opponent: str) -> str:
+def _number_of_rules(lab: str, edition: str) -> int:
+    """Count a lab's rules, except those whose stored counterexamples all need a stage of a later edition."""
+    included: set[str] = set()
+    later: set[str] = set()
+    for case in load_cases(lab):
+        prop = property_of_line(lab, case.replay)
+        since = {stage.name: stage.since for stage in stages_of(prop)}
+        is_included = not since or includes(edition, since=since[ReplayLine.parse(prop, case.replay).stage])
+        (included if is_included else later).update(case.rules)
+    return len(rules_of(lab).names) - len(later - included)
+
+
+def _digest_of_scripts(lab: Lab, parts: Parts, edition: str) -> str:
     """Return a digest of the steps that adversaries choose during a run, which a digest of the trials cannot see."""
-    specification = find_lab(lab)
-    parts = specification.parts_among(parts_of(lab, opponent, OPPONENT))
-    stages = {stage.name: stage for prop in specification.properties for stage in stages_of(prop)}
+    stages = {stage.name: stage for prop in lab.properties for stage in stages_of(prop)}
     scripts = []
-    for stage in (stage for stage in stages.values() if stage.kind == "simulation"):
+    for stage in stages.values():
+        if stage.kind != "simulation" or not includes(edition, since=stage.since):
+            continue
         for trial in islice(stage.trials(Random(1), 1), 2):
             if trial.script is not None:
                 with accepting_any_design():
                     stage.run(nodes_for(stage, parts), trial)
                 scripts.append(trial.script.as_json())
-    return sha256(json.dumps(plain(scripts)).encode()).hexdigest()[:16] if scripts else ""
+    return _hashed(scripts) if scripts else ""
+
+
+def _digest_of_steps(ladder: Ladder, parts: Parts, edition: str) -> str:
+    """Return a digest of the number of graded steps, and of the kinds of event in the last simulation of each."""
+    steps = [step for step in ladder.steps if includes(edition, since=step.since)]
+    traces = [step.attempt(parts)[1].trace if ladder.nodes else None for step in steps]
+    # The order and the number of the events can depend on the order of a set, which varies with the hash seed.
+    return _hashed([{(event.kind, event.type) for event in trace or ()} for trace in traces])
+
+
+def _hashed(value: object) -> str:
+    return sha256(json.dumps(plain(value)).encode()).hexdigest()[:16]
 
 
 def differences(promised: Checks, current: Checks) -> Iterator[str]:
@@ -115,17 +159,21 @@ def differences(promised: Checks, current: Checks) -> Iterator[str]:
         yield "The properties or their points have changed."
     if promised["rules"] < current["rules"]:
         yield "A rule has been added."
+    if promised.get("steps") != current.get("steps"):
+        yield "The graded steps have changed."
 
 
-def score_of(lab: str, task: str, source: str) -> float:
+def score_of(lab: str, task: str, source: str, edition: str) -> float:
     """Return the points that a solution earns in one task, in the runs that a seed can repeat."""
-    asked = find_lab(lab).properties_of_task(task)
-    effort = Effort(worlds=IN_MEMORY) if is_simulated(lab) else Effort()
-    results = results_of(lab, parts_of(lab, source, "solution"), asked, effort)
-    return sum(prop.points for prop, result in results if result.verdict is Verdict.HOLDS)
+    specification, parts = find_lab(lab), parts_of(lab, source, "solution")
+    asked = specification.properties_of_task(task)
+    effort = Effort(worlds=IN_MEMORY if is_simulated(lab) else frozenset(), edition=edition)
+    findings = {prop.title: result for prop, result in results_of(lab, parts, asked, effort)}
+    report = Report(specification, tuple(asked), findings, parts=specification.parts_among(parts), edition=edition)
+    return with_step_credit(report).points
 
 
-def new_record(lab: str) -> tuple[Checks, Sources]:
+def new_record(lab: str, edition: str) -> tuple[Checks, Sources]:
     """Describe a lab's checks, and score one listed mutant per task and the lab's survivor."""
     specification = find_lab(lab)
     scores, sources = {}, {OPPONENT: designs(lab)[OPPONENT]}
@@ -133,22 +181,22 @@ def new_record(lab: str) -> tuple[Checks, Sources]:
         titles = {prop.title for prop in specification.properties_of_task(task)}
         mutants = [mutant for mutant in mutants_of(lab) if mutant.breaks and mutant.breaks < titles]
         for mutant in seeded_sample(mutants, CANDIDATES, seed=f"{lab} {task}"):
-            if points := score_of(lab, task, mutant.source()):  # A score of zero cannot fall.
+            if points := score_of(lab, task, mutant.source(), edition):  # A score of zero cannot fall.
                 scores[mutant.name] = {"task": task, "points": points}
                 sources[mutant.name] = mutant.source()
                 break
     if lab in SURVIVORS:
         task, design, change = SURVIVORS[lab]
         sources[change] = changed_source(lab, design, change)
-        scores[change] = {"task": task, "points": score_of(lab, task, sources[change])}
-    return checks_of(lab, sources) | {"scores": scores}, sources
+        scores[change] = {"task": task, "points": score_of(lab, task, sources[change], edition)}
+    return checks_of(lab, sources, edition) | {"scores": scores}, sources
 
 
-def current_scores(lab: str, promised: Checks) -> dict[str, Any]:
+def current_scores(lab: str, promised: Checks, edition: str) -> dict[str, Any]:
     """Score the stored solutions of a lab again."""
-    sources = stored_sources()[lab]
+    sources = stored_sources(edition)[lab]
     return {
-        name: score | {"points": score_of(lab, score["task"], sources[name])}
+        name: score | {"points": score_of(lab, score["task"], sources[name], edition)}
         for name, score in promised["scores"].items()
     }
 
@@ -160,57 +208,45 @@ def fallen_scores(promised: Checks, scores: dict[str, Any]) -> Iterator[str]:
             yield f"The score of {name!r} has fallen from {score['points']} to {scores[name]['points']}."
 
 
-def first_release_of(version: str) -> str:
-    """Return the release that begins a version's series, such as 1.0.0 for 1.0.3."""
-    return "{}.{}.0".format(*Version(version).release)
+def broken_promises(edition: str) -> Iterator[str]:
+    """Describe each lab whose trials, rules, points or steps contradict an edition's record."""
+    sources = stored_sources(edition)
+    for lab, promised in read_record(edition)["labs"].items():
+        yield from (f"{lab}: {change}" for change in differences(promised, checks_of(lab, sources[lab], edition)))
 
 
-def may_record(recorded: str, version: str) -> bool:
-    """Return whether this version of ds101 may replace the record that another version wrote."""
-    first_release = Version(first_release_of(version))
-    return Version(recorded) < first_release and Version(version) <= first_release
-
-
-def broken_promises(record: dict[str, Any]) -> Iterator[str]:
-    """Describe each lab whose trials, rules or points contradict the record."""
-    sources = stored_sources()
-    for lab in sorted(VERSIONS.keys() | record["labs"].keys()):
-        if lab not in VERSIONS or lab not in record["labs"]:
-            yield f"{lab} has been added or removed."
-        else:
-            yield from (f"{lab}: {change}" for change in differences(record["labs"][lab], checks_of(lab, sources[lab])))
-
-
-def write_new_record() -> None:
-    """Replace the record and its solutions."""
+def write_new_record(edition: str) -> None:
+    """Replace the record of an edition that has not been released, and its solutions."""
     with worker_pool() as pool:
-        results = dict(zip(VERSIONS, pool.map(new_record, VERSIONS), strict=True))
+        results = dict(zip(VERSIONS, pool.map(partial(new_record, edition=edition), VERSIONS), strict=True))
     sources = {lab: sources for lab, (_, sources) in results.items()}
-    SOURCES.write_bytes(lzma.compress(json.dumps(sources).encode()))
-    write_json(PROMISE, {"release": __version__, "labs": {lab: checks for lab, (checks, _) in results.items()}})
+    (RECORDS / SOURCES.format(edition)).write_bytes(lzma.compress(json.dumps(sources).encode()))
+    labs = {lab: checks for lab, (checks, _) in results.items()}
+    write_json(RECORDS / f"{edition}.json", {"release": __version__, "labs": labs})
 
 
-def update_final_record(record: dict[str, Any]) -> None:
+def update_final_record(edition: str) -> None:
     """Record higher scores and fewer rules, or exit with an error if the checks have become stricter."""
-    if problems := list(broken_promises(record)):
+    if problems := list(broken_promises(edition)):
         sys.exit("\n".join([*problems, ADVICE]))
+    record = read_record(edition)
     for lab, promised in record["labs"].items():
-        scores = current_scores(lab, promised)
+        scores = current_scores(lab, promised, edition)
         if problems := [f"{lab}: {problem}" for problem in fallen_scores(promised, scores)]:
             sys.exit("\n".join([*problems, ADVICE]))
-        promised |= {"scores": scores, "rules": len(rules_of(lab).names)}
-    write_json(PROMISE, record)
+        promised |= {"scores": scores, "rules": _number_of_rules(lab, edition)}
+    write_json(RECORDS / f"{edition}.json", record)
 
 
-def main() -> None:
-    """Bring the record up to date."""
-    record = json.loads(PROMISE.read_text(encoding="utf-8"))
-    if may_record(record["release"], __version__):
-        write_new_record()
-    else:
-        update_final_record(record)
-    print("Recorded the checks and a sample of scores.")
+def main(editions: Sequence[str]) -> None:
+    """Bring the records of these editions up to date."""
+    for edition in editions:
+        if is_final(read_record(edition)):
+            update_final_record(edition)
+        else:
+            write_new_record(edition)
+        print(f"The record of edition {edition} is up to date.")
 
 
 if __name__ == "__main__":
-    main()
+    main(sys.argv[1:] or EDITIONS)

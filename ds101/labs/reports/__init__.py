@@ -1,6 +1,7 @@
 """The report that a student reads after a check.
 
 - results.py        the verdicts and the points of a check
+- step_credit.py    the partial credit for the steps that work
 - report.py         `Report`, which presents those results
 - content.py        what a report says
 - prerequisites.py  the note that tells a student to fix an earlier part first

@@ -13,6 +13,7 @@ from ds101.labs.reports.card.html_layout import static_html
 from ds101.labs.reports.card.model import Section
 from ds101.labs.reports.content import ReportContent
 from ds101.labs.reports.symbols import colored
+from ds101.labs.reports.text_layout import ladder_text
 from ds101.labs.specification import Property
 from ds101.verdict import Verdict
 
@@ -42,11 +43,13 @@ def for_feedback(report: ReportContent) -> str:
     card = card_of(report)
     losses = tuple(_loss(report, prop) for prop in report.not_passing if prop.title in report.findings)
     footer = replace(footer_of(report, card), more=losses)
+    steps = escape(ladder_text(report.lab, (climb for climb in report.unshown_climbs if climb.working)))
+    steps = steps and f'<pre style="white-space:pre-wrap">{steps}</pre>'
     run = ""
     if report.explained:  # The page has no debugger to show what the card leaves out.
         result = report.explanation(report.explained)
         run = render.steps_html(result.steps) + render.picture_html(result)
-    return _frame(static_html(card, footer), _fold("The whole run", run))
+    return _frame(static_html(card, footer), _fold("The whole run", run), _fold("The steps", steps))
 
 
 def _loss(report: ReportContent, prop: Property) -> Section:

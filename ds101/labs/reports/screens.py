@@ -79,7 +79,7 @@ class Notebook:
 
     def show_points(self, report: Report, standing: Standing | None) -> None:
         """Show the score, and store it in the output's metadata. A verbose report follows in full."""
-        metadata = {} if report.replayed else {POINTS_KEY: {report.lab.name: report.points_by_title}}
+        metadata = {} if report.replayed else {POINTS_KEY: {report.lab.name: report.points_to_save}}
         html = footer_html(footer_of(report, self._card, standing))
         self._update("footer", _Output(html, points_text(report, self._card, standing), metadata))
         if report.verbose:
