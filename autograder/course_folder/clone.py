@@ -82,7 +82,8 @@ def release_of(clone: Path) -> Release:
     version = re.search(r'^__version__ = "(.+?)"', read_text(clone / "ds101/__init__.py"), re.MULTILINE)
     labs = [path.name[: len("lab00")] for path in sorted(clone.glob("solutions/lab[0-9][0-9]_*.py"))]
     checks = dict.fromkeys(filter(is_built_in, labs), FIRST_VERSION)  # The first releases had no table of versions.
-    table = re.findall(r'"(lab\d\d)": (\d+)', read_text(clone / "ds101/labs/checks_version.py"))
+    first_table = read_text(clone / "ds101/labs/checks_version.py").partition("}")[0]
+    table = re.findall(r'"(lab\d\d)": (\d+)', first_table)
     return Release(version[1] if version else "0", checks | {lab: int(number) for lab, number in table})
 
 

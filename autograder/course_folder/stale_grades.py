@@ -9,7 +9,7 @@ from pathlib import Path
 
 from autograder.course_folder.snapshot import sqlite_file, write_snapshot
 from autograder.grading.assignments.source import Source, open_sources
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.database import Gradebook, database_errors, open_gradebook
 from autograder.grading.submissions.staleness import stale_students
 from autograder.grading.submissions.versions import listed
@@ -54,5 +54,5 @@ def _describe(source: Source, book: Gradebook, all_names: bool) -> Iterator[str]
     for reason, students in stale_students(source, book).items():
         number = "1 student" if len(students) == 1 else f"{len(students)} students"
         names = ", ".join(students) if all_names else listed(students)
-        advice = reason.value.format(lab=short_name(source.lab), version=source.checks_version)
+        advice = reason.advice(source)
         yield f"{source.key}, grades of {number} ({names}): {advice}"

@@ -26,7 +26,7 @@ from autograder.grading.lms.worksheets import apply_submission_times
 from autograder.grading.spreadsheet import spreadsheet_cell
 from autograder.grading.submissions.submission_files import TIMESTAMP, invalid_folders, submissions
 from autograder.grading.submissions.time_holds import doubtful_times, penalty_holds
-from autograder.grading.submissions.versions import students_by_version, versions_of
+from autograder.grading.submissions.versions import editions_of, versions_of
 
 STUDENT_COLUMNS = ("student", "last_name", "first_name", "email", "lms_user_id")
 LAB_COLUMNS = ("raw", "penalty", "final", "max", "needs_person")
@@ -191,13 +191,15 @@ def _with_excused_columns(table: Table, grades: Grades) -> Table:
 
 
 def _with_versions(table: Table, recorded: Mapping[str, Mapping[str, RecordedSubmission]]) -> Table:
-    """Append a column with the version of the checks for each lab whose grades come from more than one version."""
+    """Append a column with the version or edition of the checks for each lab whose grades come from several."""
     header, rows = table
     for lab, graded in recorded.items():
-        if len(students_by_version(graded)) > 1:
-            cells = {student: " ".join(map(str, sorted(versions_of(result)))) for student, result in graded.items()}
-            header = [*header, f"{short_name(lab)}_checks_version"]
-            rows = [[*row, cells.get(row[0], "")] for row in rows]
+        versions = {student: list(map(str, sorted(versions_of(result)))) for student, result in graded.items()}
+        editions = {student: sorted(editions_of(result)) for student, result in graded.items()}
+        for column, cells in (("checks_version", versions), ("edition", editions)):
+            if len({value for values in cells.values() for value in values}) > 1:
+                header = [*header, f"{short_name(lab)}_{column}"]
+                rows = [[*row, " ".join(cells.get(row[0], ()))] for row in rows]
     return header, rows
 
 

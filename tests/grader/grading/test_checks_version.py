@@ -20,7 +20,7 @@ from autograder.grading.reports.report import write_report
 from autograder.grading.submissions.staleness import stale_warnings
 from autograder.grading.submissions.versions import notebook_version, students_by_version
 from ds101 import __version__
-from ds101.labs.checks_version import PATCH_VERSIONS, VERSIONS
+from ds101.labs.checks_version import LAST_STRICTER_VERSIONS, VERSIONS
 from ds101.notebooks.build import _convert
 from ds101.notebooks.convert import as_text
 from ds101.notebooks.release import release_labs
@@ -101,7 +101,7 @@ def test_older_notebooks_cause_one_warning_and_get_the_same_grades(course) -> No
 
 
 def test_a_notebook_from_before_a_patch_release_causes_no_warning(course, monkeypatch) -> None:
-    monkeypatch.setitem(PATCH_VERSIONS, "lab01", (2,))
+    monkeypatch.setitem(LAST_STRICTER_VERSIONS, "lab01", 1)
     submit(course, "ada", notebook=notebook_at(1))
     assert warnings_in(run(course)[1]) == []
 
