@@ -1,4 +1,4 @@
-"""The ungraded steps of each task. The ladders of lab13 share the settings and the public functions."""
+"""The steps of each task. The ladders of lab13 share the settings and the public functions."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ from ds101.labs.stages.student_nodes import with_settings, with_stub_handlers
 from ds101.model.messages import Message
 from ds101.model.node import Node
 from ds101.text import duration, join_names
+from ds101.trials.system import node_names
 from ds101.units import Seconds
+from ds101.world.faults import CrashPoint
 
 T = TypeVar("T")
 
@@ -117,12 +119,14 @@ def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> Re
 
 def send_votes(example: Example, votes: Sequence[tuple[str, Vote]], heartbeat: type[Message]) -> None:
     """Send votes to the candidate n1, of which only the last one completes its majority."""
+    size = len(example.world.nodes)
+    majority = f"{size // 2 + 1} of the {size} nodes had voted for it, counting itself"
     mark = example.mark()
     for voter, vote in votes:
         early = example.sent(heartbeat, sender="n1", after=mark)
-        example.require(not early, f"n1 sent {heartbeat.__name__} before three of the five nodes had voted for it.")
+        example.require(not early, f"n1 sent {heartbeat.__name__} before {majority}.")
         example.send(voter, "n1", vote, wait=INTERVAL)
-    require_sent_to_all(example, heartbeat, mark, 0.0, "as soon as it had three of five votes, counting its own")
+    require_sent_to_all(example, heartbeat, mark, 0.0, f"as soon as {majority}")
 
 
 def request_vote(example: Example, candidate: str, voter: str, request: RequestVote) -> list[Vote]:
@@ -144,13 +148,26 @@ def expect_vote(example: Example, candidate: str, voter: str, request: RequestVo
         example.require(vote in granted, f"{voter} should have sent {vote!r} to {candidate}.")
 
 
-def _among_peers(part: str, subject: str, parts: Parts) -> dict[str, type[Node]]:
+def crash_after_first_write(example: Example, sender: str, receiver: str, message: Message) -> None:
+    """Send a message, crash its receiver in the middle of the handler, and restart that node."""
+    with example.world.hold(CrashPoint(receiver, type(message).__name__, "during")):
+        example.send(sender, receiver, message, resent=False)
+    example.note(f"{receiver} crashes in this handler, right after its first assignment to self.storage, if any.")
+    example.restart(receiver)
+
+
+def _among_peers(part: str, subject: str, parts: Parts, size: int = 5) -> dict[str, type[Node]]:
     student = with_settings(parts[part], **TIMING)
-    return {**dict.fromkeys(LOGS, Peer), subject: student if part == "Raft" else with_stub_handlers(student, EVENTS)}
+    peers = dict.fromkeys(node_names(size), Peer)
+    return {**peers, subject: student if part == "Raft" else with_stub_handlers(student, EVENTS)}
+
+
+def _request(candidate: str, term: int) -> RequestVote:
+    return RequestVote(term, LOGS[candidate].index, LOGS[candidate].term)
 
 
 def _ask(example: Example, candidate: str, term: int, refusal: str = "", *, voter: str = "n2") -> None:
-    expect_vote(example, candidate, voter, RequestVote(term, LOGS[candidate].index, LOGS[candidate].term), refusal)
+    expect_vote(example, candidate, voter, _request(candidate, term), refusal)
 
 
 # Task 1
@@ -175,7 +192,8 @@ def votes_once(example: Example) -> None:
     Remember which candidate has your vote, and refuse any other. Reset the election timer only when you grant a vote.
     """
     _ask(example, "n1", 3)
-    _ask(example, "n4", 3, "it had already voted for n1 in term 3")
+    for _ in range(2):  # A refusal must not replace the vote.
+        _ask(example, "n4", 3, "it had already voted for n1 in term 3")
 
 
 @VOTER_LADDER.step
@@ -188,6 +206,9 @@ def follows_terms(example: Example) -> None:
     _ask(example, "n1", 3)
     _ask(example, "n4", 5)
     _ask(example, "n1", 4, "the request was for term 4 and n2 had already seen term 5")
+    # A voter that compares logs refuses n3, so only the term keeps it from granting the next request.
+    request_vote(example, "n3", "n2", _request("n3", 7))
+    _ask(example, "n1", 6, "the request was for term 6 and n2 had already seen term 7")
 
 
 @VOTER_LADDER.step
@@ -202,6 +223,10 @@ def compares_logs(example: Example) -> None:
     _ask(example, "n2", 3, "n2's log has the same last term and is shorter", voter="n4")
     _ask(example, "n3", 3, "n3's log ends with an entry from an earlier term", voter="n4")
     _ask(example, "n1", 3, voter="n4")
+    example.begin(partial(_among_peers, "Voter", "n3"))
+    example.note("The log of the voter n3 ends at index 6, with an entry from term 1.")
+    example.note("The log of n5 is shorter, but it is more up to date because its last term is higher.")
+    _ask(example, "n5", 3, voter="n3")
 
 
 @VOTER_LADDER.step
@@ -213,6 +238,13 @@ def survives_restart(example: Example) -> None:
     _ask(example, "n1", 3)
     example.restart("n2")
     _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crash")
+    crash_after_first_write(example, "n3", "n2", _request("n3", 4))
+    _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crashes")
+    example.begin()
+    request_vote(example, "n3", "n2", _request("n3", 7))
+    if example.sent(Vote):  # A voter that refuses silently may forget the term.
+        example.restart("n2")
+        _ask(example, "n1", 6, "the request was for term 6 and n2 had seen term 7 before the crash")
 
 
 # Task 2
@@ -221,8 +253,17 @@ CANDIDATE_LADDER = Ladder("Candidate", nodes=partial(_among_peers, "Candidate", 
 
 
 def _expect_election(example: Example, term: int) -> None:
-    expected = RequestVote(term, LOGS["n1"].index, LOGS["n1"].term)
+    expected = _request("n1", term)
     example.require(await_election(example) == expected, f"The request should have been {expected!r}.")
+
+
+def _win(example: Example) -> None:
+    """Give n1 just enough votes to win its first election."""
+    _expect_election(example, 3)
+    _, *voters = node_names(len(example.world.nodes) // 2 + 1)
+    send_votes(example, [(voter, Vote(3, True)) for voter in voters], Heartbeat)
+    terms = {sent.message.term for sent in example.sent(Heartbeat)}
+    example.require(terms == {3}, "The heartbeats should have carried term 3, which n1 has won.")
 
 
 @CANDIDATE_LADDER.step
@@ -234,14 +275,18 @@ def campaigns(example: Example) -> None:
     """
     _expect_election(example, 3)
     _ask(example, "n4", 3, "its own request counts as its vote in term 3", voter="n1")
+    example.begin()
+    _expect_election(example, 3)
+    example.restart("n1")
+    _ask(example, "n4", 3, "it had voted for itself in term 3 before the crash", voter="n1")
 
 
 @CANDIDATE_LADDER.step
 def resets_timer(example: Example) -> None:
     """Start another election if nobody wins.
 
-    Reset the election timer whenever you start an election. This step also tests the reset that you wrote in your
-    `Voter`, which had no visible effect until now.
+    Reset the election timer whenever you start an election. This step also tests that your `Voter` resets it when it
+    grants a vote, but not when it refuses one.
     """
     _expect_election(example, 3)
     example.note("No votes arrive.")
@@ -251,19 +296,24 @@ def resets_timer(example: Example) -> None:
         require_no_election(example, mark, "it had granted a vote")
         _ask(example, "n4", term, voter="n1")
         example.wait(0.7 * MIN_TIMEOUT)
+    example.begin()
+    for _ in range(9):
+        example.send("n3", "n1", _request("n3", 3), wait=0.5)
+        if example.sent(RequestVote, sender="n1"):
+            return
+    example.fail("n1 received only requests that it had to refuse for 4.5 s, but it started no election.")
 
 
 @CANDIDATE_LADDER.step
 def wins(example: Example) -> None:
     """Become leader with a majority.
 
-    Collect the votes, including your own. With a majority of all nodes, cancel the election timer, broadcast a
+    Collect the votes, including your own. With more than half of all nodes, cancel the election timer, broadcast a
     `Heartbeat`, and set `HeartbeatDue`.
     """
-    _expect_election(example, 3)
-    send_votes(example, [("n2", Vote(3, True)), ("n3", Vote(3, True))], Heartbeat)
-    terms = {sent.message.term for sent in example.sent(Heartbeat)}
-    example.require(terms == {3}, "The heartbeats should have carried term 3, which n1 has won.")
+    for size in (5, 4, 3):
+        example.begin(partial(_among_peers, "Candidate", "n1", size=size))
+        _win(example)
 
 
 @CANDIDATE_LADDER.step
@@ -288,6 +338,11 @@ def ignores_old_votes(example: Example) -> None:
     example.send("n2", "n1", Vote(3, True))
     _expect_election(example, 4)
     send_votes(example, [("n3", Vote(3, True)), ("n4", Vote(4, True)), ("n5", Vote(4, True))], Heartbeat)
+    example.begin()
+    _expect_election(example, 3)
+    for voter, vote in (("n4", Vote(7, False)), ("n2", Vote(3, True)), ("n3", Vote(3, True))):
+        deliver(example, voter, vote)
+    example.require(not example.sent(Heartbeat), "n1 became leader with votes from term 3 after it had seen term 7.")
 
 
 # Task 3
@@ -320,7 +375,7 @@ def keeps_leading(example: Example) -> None:
 
     When `HeartbeatDue` fires and you are still the leader, broadcast a `Heartbeat` and set the timer again.
     """
-    wins(example)
+    _win(example)
     require_heartbeats(example, Heartbeat)
 
 
@@ -359,6 +414,12 @@ def ignores_stale_leader(example: Example) -> None:
 
     A `Heartbeat` with a lower term than yours changes neither your role nor your election timer.
     """
+    _expect_election(example, 3)
+    deliver(example, "n4", Heartbeat(2))
+    send_votes(example, [("n2", Vote(3, True)), ("n3", Vote(3, True))], Heartbeat)
+    deliver(example, "n4", Heartbeat(2))
+    require_heartbeats(example, Heartbeat)
+    example.begin()
     deliver(example, "n4", Heartbeat(7))
     for _ in range(9):
         deliver(example, "n2", Heartbeat(3), wait=0.5)
@@ -375,7 +436,7 @@ def steps_down(example: Example) -> None:
 
     Write `hear`. A leader that adopts a higher term becomes a follower, so it stops sending heartbeats.
     """
-    wins(example)
+    _win(example)
     deliver(example, "n2", HeartbeatReply(7))
     mark = example.mark()
     example.wait(3 * INTERVAL)
@@ -390,7 +451,7 @@ def campaigns_after_leading(example: Example) -> None:
 
     If your leader has canceled that timer, `see` must set it when the leader becomes a follower.
     """
-    wins(example)
+    _win(example)
     deliver(example, "n2", HeartbeatReply(7))
     _expect_election(example, 8)
 

@@ -1,4 +1,4 @@
-"""The ungraded steps of each task."""
+"""The steps of each task."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from ds101.labs.lab12.ladder import (
     MIN_TIMEOUT,
     TIMING,
     await_election,
+    crash_after_first_write,
     deliver,
     expect_vote,
     note_rejections,
@@ -117,6 +118,8 @@ def votes(example: Example) -> None:
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 0, 0))
     expect_vote(example, "n3", "n1", RequestVote(10, 0, 0), "it had already voted for n2 in term 10")
+    _outwait_stickiness(example)
+    expect_vote(example, "n3", "n1", RequestVote(20, 0, 0))
 
 
 @FOLLOWER_LADDER.step
@@ -175,7 +178,8 @@ def deletes_only_conflicts(example: Example) -> None:
 def compares_logs(example: Example) -> None:
     """Vote only for a log that is at least as up to date.
 
-    Compare the request's last term and last index with `last_term` and `last_index` of your own log.
+    Compare the request's last term and last index with `last_term` and `last_index` of your own log. The indexes
+    matter only if the terms are equal.
     """
 
     def refuses_older_logs(term: int) -> None:
@@ -190,13 +194,17 @@ def compares_logs(example: Example) -> None:
         example.restart("n1")
         refuses_older_logs(30)
         expect_vote(example, "n2", "n1", RequestVote(40, 2, 2))
+    _outwait_stickiness(example)
+    example.note("The log of n3 is now shorter than n1's, but it is more up to date because its last term is higher.")
+    expect_vote(example, "n3", "n1", RequestVote(50, 1, 45))
 
 
 @FOLLOWER_LADDER.step
 def survives_restart(example: Example) -> None:
     """Keep the term, the vote and the log across a restart.
 
-    Write each change to `self.storage` before you reply, and load all three in `start`.
+    Write each change to `self.storage` before you reply, and load all three in `start`. Store the term and the vote
+    together, so that a crash cannot separate them.
     """
     _accepts(example, "n2", 1, (0, 0), [1, 1])
     example.restart("n1")
@@ -208,6 +216,15 @@ def survives_restart(example: Example) -> None:
     expect_vote(example, "n2", "n1", RequestVote(10, 2, 1))
     example.restart("n1")
     expect_vote(example, "n3", "n1", RequestVote(10, 2, 1), "it had voted for n2 in term 10 before the crash")
+    example.begin()
+    _outwait_stickiness(example)
+    expect_vote(example, "n2", "n1", RequestVote(10, 0, 0))
+    crash_after_first_write(example, "n2", "n1", _message(20, (0, 0)))
+    expect_vote(example, "n3", "n1", RequestVote(10, 0, 0), "it had voted for n2 in term 10 before the crash")
+    example.begin()
+    _accepts(example, "n2", 2, (0, 0))
+    example.restart("n1")
+    _rejects_stale(example, _message(1, (0, 0)), current_term=2)
 
 
 # Task 2
@@ -277,6 +294,13 @@ def _give_log(example: Example, node: str, terms: Sequence[int]) -> None:
     example.lines[-1] = f"Earlier leaders have given {node} a log whose entries have the terms {terms}."
 
 
+def _win(example: Example) -> None:
+    """Give n1 three votes in its next election, together with a duplicate and a refusal."""
+    term = await_election(example, ELECTION_DEADLINE).term
+    granted = Vote(term, True)
+    send_votes(example, [("n2", granted), ("n2", granted), ("n4", Vote(term, False)), ("n3", granted)], AppendEntries)
+
+
 @LEADER_LADDER.step
 def campaigns(example: Example) -> None:
     """Start an election.
@@ -291,6 +315,8 @@ def campaigns(example: Example) -> None:
         example.require(request == expected, f"The request should have been {expected!r}.")
         example.note("No votes arrive.")
         term = request.term
+    example.restart("n1")
+    expect_vote(example, "n2", "n1", request, f"it had voted for itself in term {term} before the crash")
 
 
 @LEADER_LADDER.step
@@ -300,9 +326,9 @@ def wins(example: Example) -> None:
     Adapt `count` from lab12. Set each follower's next index to your last index plus one, and its match index to 0. Send
     each an `AppendEntries` at once, with your commit index as `leader_commit`.
     """
-    term = await_election(example, ELECTION_DEADLINE).term
-    granted = Vote(term, True)
-    send_votes(example, [("n2", granted), ("n2", granted), ("n4", Vote(term, False)), ("n3", granted)], AppendEntries)
+    _win(example)
+    example.begin(partial(_cast, "Leader", [_Quiet] * 3))
+    _win(example)
 
 
 @LEADER_LADDER.step
@@ -312,7 +338,7 @@ def keeps_leading(example: Example) -> None:
     At each `HeartbeatDue`, send every follower the entries from its next index on, and set the timer again. A higher
     term ends your leadership.
     """
-    wins(example)
+    _win(example)
     require_heartbeats(example, AppendEntries)
     _replicate(example, "n4", _message(10, (0, 0)))
     mark = example.mark()
@@ -330,7 +356,12 @@ def replicates_requests(example: Example) -> None:
     example.begin(_WITH_FOLLOWERS)
     example.expect("n1", Request("bob", 1, "x", "b"), NotLeader, timeout=INTERVAL)
     _await_leadership(example)
-    _submit(example)
+    index = _submit(example)
+    term = example.sent(AppendEntries, sender="n1")[-1].message.term
+    example.require(_sent_entries(example)[index].term == term, f"Entry {index} should have had n1's term, {term}.")
+    example.restart("n1")
+    request = await_election(example, ELECTION_DEADLINE)
+    example.require(request.last_log_index >= index, f"n1 had sent entry {index}, but it lost that entry in the crash.")
 
 
 @LEADER_LADDER.step
@@ -340,14 +371,28 @@ def commits(example: Example) -> None:
     In `hear`, adopt a higher term, and ignore a lower one. On success, update the follower's two indexes, and count the
     copies, including your own. Advance the commit index in a method of its own.
     """
-    example.begin(_WITH_FOLLOWERS)
+
+    def require_uncommitted(index: int) -> None:
+        example.wait(2 * INTERVAL)
+        problem = f"n1 committed entry {index}, which only 2 of the {len(example.world.nodes)} nodes stored."
+        example.require(_commit_index(example) < index, problem)
+
+    for silent in (["n4", "n5"], ["n4"]):
+        example.begin(partial(_cast, "Leader", [Rival, Rival, *[_Quiet] * len(silent)]))
+        _await_leadership(example)
+        example.partition(["n1", "n2"], ["n3", *silent])
+        index = _submit(example, ["n2"])
+        require_uncommitted(index)
+        example.heal()
+        _require_commit(example, index)
+    example.begin(partial(_cast, "Leader", [Rival, Rival, _Quiet]))
+    _accepts(example, "n4", 2, (0, 0))
     _await_leadership(example)
-    example.partition(["n1", "n2"], ["n3", "n4", "n5"])
+    example.crash("n3")
     index = _submit(example, ["n2"])
-    example.wait(2 * INTERVAL)
-    example.require(_commit_index(example) < index, f"n1 committed entry {index}, which only two of five nodes stored.")
-    example.heal()
-    _require_commit(example, index)
+    example.note("A reply from an earlier term arrives, which says nothing about this entry:")
+    deliver(example, "n4", AppendReply(1, True, index))
+    require_uncommitted(index)
 
 
 @LEADER_LADDER.step
@@ -412,7 +457,7 @@ def learns_commit_index(example: Example) -> None:
     _accepts(example, "n2", 2, (2, 1), commit=3)
     _accepts(example, "n2", 2, (1, 1), commit=1)
     lines = list(example.lines)
-    wins(example)
+    _win(example)
     example.lines[:] = [*lines, "n1 wins the next election."]
     for message in (sent.message for sent in example.sent(AppendEntries, sender="n1")):
         example.require(
@@ -449,11 +494,15 @@ def campaigns_after_leading(example: Example) -> None:
     A higher term in any message, even an `AppendReply`, makes a leader a follower. If your leader has canceled its
     election timer, `see` must set it again.
     """
-    for message in (_message(10, (0, 0)), AppendReply(10, False, 0)):
+    for message in (_message(10, (0, 0)), AppendReply(10, False, 0), Vote(10, False)):
         example.begin()
-        wins(example)
+        _win(example)
         deliver(example, "n2", message)
         example.note("n1 should now be a follower in term 10, with its election timer set.")
+        mark = example.mark()
+        deliver(example, "n2", message)  # This duplicate has the current term, but it reaches a follower.
+        sends = example.sent(AppendEntries, sender="n1", after=mark, resent=False)
+        example.require(not sends, "n1 sent AppendEntries after it had seen term 10, which it has not won.")
         term = await_election(example, ELECTION_DEADLINE).term
         example.require(term > 10, f"n1 had seen term 10, but its next election was for term {term}.")
 
@@ -527,6 +576,17 @@ def waits_for_commit(example: Example) -> None:
     request = Request("ada", 2, "x", "b")
     _cut_off(example, _ask(example, WRITE, "a"), request)
     _ask(example, request, "b")
+    example.begin()
+    leader = _ask(example, WRITE, "a")
+    # This partition is too short for an election.
+    example.partition([leader], [node for node in NODES if node != leader])
+    example.call(leader, request, timeout=FAST.heartbeat / 4)
+    example.note("The client retries from another address:")
+    retry = example.start(leader, request, client="c2")
+    example.world.wait(FAST.heartbeat / 4)
+    example.heal()
+    reply = example.reply_to(retry, timeout=REPLICATION_INTERVALS * FAST.heartbeat)
+    example.require(reply is not None, f"{leader} sent no reply to the address of the retry.")
 
 
 @STORE_LADDER.step
@@ -539,6 +599,7 @@ def answers_reads(example: Example) -> None:
     _ask(example, WRITE, "a")
     _ask(example, Request("bob", 1, "x"), "a")
     _ask(example, Request("bob", 2, "y"), None)
+    _ask(example, Request("ada", 2, "y", ""), "")  # An empty value makes a write, and not a read.
     _cut_off(example, _ask(example, Request("bob", 3, "x"), "a"), Request("bob", 4, "x"))
 
 
@@ -751,12 +812,25 @@ def sends_snapshot(example: Example) -> None:
 def installs(example: Example) -> None:
     """Install a leader's snapshot.
 
-    Treat it as a heartbeat, put it in your log with `compact`, and restore your state from it as in `start`. Reply with
-    success and `last_included_index`.
+    Treat it as a heartbeat, put it in your log with `compact`, store the log, and restore your state from it as in
+    `start`. Reply with success and `last_included_index`.
     """
-    _install(example, _obtain_snapshot(example, 16))
-    _await_leadership(example)
-    _call(example, Request("bob", 2, "x"), "b")
+    snapshot = _obtain_snapshot(example, 16)
+    for restarts in (False, True):
+        _install(example, snapshot)
+        if restarts:
+            example.restart("n1")
+        _await_leadership(example)
+        _call(example, Request("bob", 2, "x"), "b")
+        example.note("ada retries a write that the snapshot covers, which must not take effect again:")
+        _call(example, WRITE, "a")
+        _call(example, Request("bob", 3, "x"), "b")
+    example.begin()
+    example.wait(0.95 * MIN_TIMEOUT)
+    mark = example.mark()
+    _replicate(example, "n2", snapshot)
+    example.wait(0.95 * MIN_TIMEOUT)
+    require_no_election(example, mark, "an InstallSnapshot from the leader of its term")
 
 
 @COMPACT_LADDER.step
