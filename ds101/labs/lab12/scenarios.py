@@ -266,6 +266,46 @@ def restarts_in_new_terms(random: Random) -> System:
     )
 
 
+def interrupted_term_changes(random: Random) -> System:
+    """Rounds in which `Raft` votes, crashes while it adopts a higher term, and then hears from a rival of the old one.
+
+    The higher term arrives in any type of message, because each handler may store it in its own way.
+    """
+    subject, director = "n2", "n1"
+    # n1 and n4 are eligible candidates in every term. The other two peers elect either the subject or n1.
+    ballots = [("n1", winner, "n4", winner) for winner in (subject, subject, "n1")]
+    handlers = {REQUEST: "RequestVote", HEARTBEAT: "Heartbeat", REFUSAL: "Vote", REPLY: "HeartbeatReply"}
+    shortest, longest = FAST["ELECTION_TIMEOUT"]
+    spacing = shortest / 10
+    calls: list[Call] = []
+    crashes: list[FaultEvent] = []
+
+    def send(kind: str, offset: int, sender: int, at: Seconds) -> None:
+        action = PeerAction(kind, offset, "", sender, copies=1, rival_copies=0)
+        calls.append(TimedCall(director, action, shortest, at=round(at, 6)))
+
+    for number, kind in enumerate(random.sample(list(handlers), len(handlers)), start=1):
+        begin = number * 2 * longest
+        candidate = _any_sender(random)
+        if random.choice((True, False)):  # Otherwise, the node's latest vote is for itself.
+            send(REQUEST, 1, candidate, begin)
+        armed_at = round(begin + spacing, 6)
+        restart_at = round(begin + 2 * spacing, 6)
+        effects = random.choice((1, 1, 2))
+        crashes += begin_and_end(armed_at, restart_at, "crash during", subject, handlers[kind], effects, number=number)
+        send(kind, 1, _any_sender(random), armed_at)
+        send(REQUEST, -1, candidate + 1, restart_at)
+    return System(
+        nodes=node_names(5),
+        unit=shortest,
+        settings={**FAST, "PART": "Raft", "SUBJECT": subject, "BALLOTS": ballots},
+        fixed_workload={"ada": calls},
+        fixed_faults=crashes,
+        settle=spacing,
+        latency=(shortest / 200, shortest / 60),
+    )
+
+
 def smaller_actions(trial: Trial) -> Iterator[Trial]:
     """Yield trials in which the peers skip fewer terms or send fewer copies of a message."""
     yield from with_smaller_field(trial, PeerAction, "offset", (1, -1, *LARGE_OFFSETS))
