@@ -1,12 +1,13 @@
-"""The ungraded steps of each task."""
+"""The steps of each task."""
 
 from __future__ import annotations
 
 from collections import Counter
 from typing import Any
 
+from ds101.labs.functions.isolated_call import Returned
 from ds101.labs.lab05.given import Look, Said, Say, Stamped
-from ds101.labs.lab05.harness import Vector
+from ds101.labs.lab05.harness import PROBE_TIMEOUT, Vector
 from ds101.labs.lab05.scenarios import MAX_BATCHING
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.specification import Parts
@@ -15,6 +16,11 @@ from ds101.model.node import Node
 NODES = ("n1", "n2", "n3")
 SETTLE = 2 * MAX_BATCHING  # The seconds in which a post crosses a link that has no fault.
 DELAY = 0.3  # In seconds. The next post overtakes one that is delayed for this long.
+
+
+def _call_for(event: str | int | Vector) -> tuple[str, tuple[Any, ...]]:
+    """Return the method and the arguments for an event, which is "tick", "send" or a timestamp to receive."""
+    return (event, ()) if isinstance(event, str) else ("receive", (event,))
 
 
 def _record(example: Example, clock: Any, method: str, *received: object) -> Any:
@@ -28,12 +34,12 @@ def _record(example: Example, clock: Any, method: str, *received: object) -> Any
 LAMPORT_LADDER = Ladder("LamportClock")
 
 
-def _expect_increasing(example: Example, method: str, *events: tuple[int, ...]) -> None:
-    """Call a method of a new clock once with each tuple of arguments."""
+def _expect_increasing(example: Example, *events: str | int) -> None:
+    """Let a new clock record the events."""
     clock = example.evaluate("clock = LamportClock()", example.parts["LamportClock"])
     example.lines[-1] = "clock = LamportClock()"
     earlier: list[int] = []
-    for received in events:
+    for method, received in map(_call_for, events):
         time = _record(example, clock, method, *received)
         example.require(type(time) is int, f"{method} should have returned a timestamp, which is an int.")
         earlier.extend(received)
@@ -48,7 +54,7 @@ def counts_local_events(example: Example) -> None:
 
     Create a counter in `__init__`. In `tick`, increase it and return its new value.
     """
-    _expect_increasing(example, "tick", (), (), ())
+    _expect_increasing(example, "tick", "tick", "tick")
 
 
 @LAMPORT_LADDER.step
@@ -57,7 +63,7 @@ def counts_sends(example: Example) -> None:
 
     Sending a message is an event too, so `send` advances the same counter.
     """
-    _expect_increasing(example, "send", (), (), ())
+    _expect_increasing(example, "send", "send", "tick", "send")
 
 
 @LAMPORT_LADDER.step
@@ -66,7 +72,7 @@ def catches_up(example: Example) -> None:
 
     In `receive`, move the counter past both its own value and the message's timestamp.
     """
-    _expect_increasing(example, "receive", (70,), (3,), (70,))
+    _expect_increasing(example, 70, 3, 70, "tick")
 
 
 # Task 2
@@ -74,13 +80,24 @@ def catches_up(example: Example) -> None:
 VECTOR_LADDER = Ladder("VectorClock")
 
 
-def _expect_vectors(example: Example, method: str, *events: tuple[Vector, ...]) -> None:
-    """Call a method of a new clock on n1 once with each tuple of arguments."""
+def changes_vectors(clock_type: type, events: tuple[str | Vector, ...]) -> bool:
+    """Return whether these events make a new clock change a vector that its caller has kept."""
+    clock = clock_type("n1", NODES)
+    kept: list[tuple[Vector, Vector]] = []
+    for method, received in map(_call_for, events):
+        kept.extend((vector, dict(vector)) for vector in received)
+        vector = getattr(clock, method)(*received)
+        kept.append((vector, dict(vector)))
+    return any(now != original for now, original in kept)
+
+
+def _expect_vectors(example: Example, *events: str | Vector) -> None:
+    """Let a new clock on n1 record the events."""
     creation = f"clock = VectorClock('n1', {NODES})"
     clock = example.evaluate(creation, example.parts["VectorClock"], "n1", NODES)
     example.lines[-1] = creation
     kept: list[tuple[Vector, Vector]] = []  # Each vector that the caller has, with a copy of its original entries.
-    for received in events:
+    for method, received in map(_call_for, events):
         kept.extend((vector, dict(vector)) for vector in received)
         vector = _record(example, clock, method, *received)
         is_vector = isinstance(vector, dict) and set(vector) == set(NODES) and set(map(type, vector.values())) == {int}
@@ -93,6 +110,11 @@ def _expect_vectors(example: Example, method: str, *events: tuple[Vector, ...]) 
             for node, count in zip(NODES[1:], others, strict=True):
                 example.require(vector[node] == count, f"The entry for {node} should have been {count}.")
         kept.append((vector, dict(vector)))
+    # Every value that leaves a sandbox is a copy, so only code that runs inside it can see a vector change.
+    clock_type = example.parts["VectorClock"]
+    if runner := getattr(clock_type, "__ds101_runner__", None):
+        outcome = runner.ask(changes_vectors, (clock_type,), (events,), PROBE_TIMEOUT)
+        example.require(outcome != Returned(True), "One of these calls changed an earlier event's vector.")
 
 
 def _expect_relation(example: Example, a: Vector, b: Vector, expected: str) -> None:
@@ -106,7 +128,7 @@ def counts_own_entry(example: Example) -> None:
 
     Keep a count for every node. In `tick`, increase the count for `me`, and return a copy of all the counts.
     """
-    _expect_vectors(example, "tick", (), (), ())
+    _expect_vectors(example, "tick", "tick", "tick")
 
 
 @VECTOR_LADDER.step
@@ -115,7 +137,7 @@ def counts_sends_in_own_entry(example: Example) -> None:
 
     `send` advances the same entry as `tick`, and it also returns a copy.
     """
-    _expect_vectors(example, "send", (), (), ())
+    _expect_vectors(example, "send", "send", "tick", "send")
 
 
 @VECTOR_LADDER.step
@@ -125,7 +147,7 @@ def merges(example: Example) -> None:
     In `receive`, keep the greater of the two counts for each node, and then count the receipt as an event of your own.
     """
     first, second = {"n1": 0, "n2": 50, "n3": 20}, {"n3": 40, "n2": 30, "n1": 0}
-    _expect_vectors(example, "receive", (first,), (second,), (dict(first),))
+    _expect_vectors(example, first, second, dict(first), "tick")
 
 
 @VECTOR_LADDER.step

@@ -1,4 +1,4 @@
-"""The ungraded steps of each task."""
+"""The steps of each task."""
 
 from __future__ import annotations
 
@@ -41,6 +41,7 @@ def compares_tokens(example: Example) -> None:
     example.expect(STORE, Write("Platform 9", 8, "bob"), Written("bob"))
     example.expect(STORE, Write("Platform 2", 8, "eve"), Written("eve"))
     example.expect(STORE, Write("Platform 5", 7, "ada"), Refused("ada"))
+    example.expect(STORE, Write("Platform 6", 7, "ada"), Refused("ada"))  # A refusal must not lower the token.
 
 
 @STORE_LADDER.step
@@ -52,6 +53,9 @@ def reads(example: Example) -> None:
     example.expect(STORE, Read(), Text(""))
     example.expect(STORE, Write("Platform 4", 7, "ada"), Written("ada"))
     example.expect(STORE, Read(), Text("Platform 4"))
+    example.expect(STORE, Write("Platform 2", 7, "eve"), Written("eve"))
+    example.expect(STORE, Write("Platform 5", 6, "bob"), Refused("bob"))
+    example.expect(STORE, Read(), Text("Platform 2"))
 
 
 @STORE_LADDER.step
@@ -193,10 +197,13 @@ def queues(example: Example) -> None:
     token = _first_turn(example)
     for node in ("n3", "n2", "n3"):
         _ask(example, node)
+    latest = example.sent(Acquire, sender="n3")[-1].message.asked_at
     example.send("n1", LOCK, Release(token), wait=ROUND)
     _ask(example, "n2")
     example.require(not example.sent(Granted, receiver="n2"), "n2 was granted the lock, but n3 had asked first.")
     token = _next_turn(example, "n3", token).message.token
+    asked_at = example.sent(Granted, receiver="n3")[0].message.asked_at
+    example.require(asked_at >= latest, f"n3's grant has asked_at={asked_at}, but its latest request had {latest}.")
     example.send("n3", LOCK, Release(token), wait=ROUND)
     _next_turn(example, "n2", token)
 
@@ -315,7 +322,8 @@ def relays(example: Example) -> None:
     _grant(example, _latest_request(example), 7)
     first = _save(example, "Platform 4", 7)
     second = _save(example, "Platform 9", 7, sender="c2")
-    for (call, client), reply in ((first, Written), (second, Refused)):
+    third = _save(example, "Platform 2", 7, sender="c3")
+    for (call, client), reply in ((second, Written), (first, Written), (third, Refused)):
         start = example.mark()
         example.send(STORE, HOLDER, reply(client))
         receivers = {each.receiver for each in example.sent(reply, sender=HOLDER, after=start)} - {HOLDER}
@@ -355,6 +363,16 @@ def ignores_overtaken_grant(example: Example) -> None:
     _grant(example, _latest_request(example), 8)
     _grant(example, first, 7)
     _save(example, "Platform 9", 8)
+
+    # This time, the overtaken grant has the same token, and it is still valid when it arrives.
+    world = example.begin()
+    first = _latest_request(example)
+    world.wait(LEASE / DRIFT - RENEWAL)
+    _grant(example, _latest_request(example), 7)
+    _grant(example, first, 7)
+    world.wait(first.at + LEASE / DRIFT + MOMENT - world.now)
+    example.note(f"It is now {world.now:.2f} s, and LEASE / DRIFT is {LEASE / DRIFT:g} s.")
+    _save(example, "Platform 4", 7)
 
 
 @HOLDER_LADDER.step
