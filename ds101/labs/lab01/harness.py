@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import select
 import socket
 import struct
 import threading
@@ -10,11 +11,19 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
-from math import inf
+from math import ceil, inf
 from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive
-from ds101.labs.functions.isolated_call import Outcome, Returned, capture_error, forget_output, machine_meets_deadline
+from ds101.labs.functions.isolated_call import (
+    STARTUP_TIMEOUT,
+    IsolatedWorker,
+    Outcome,
+    Returned,
+    capture_error,
+    forget_output,
+    machine_meets_deadline,
+)
 from ds101.labs.lab01.given import (
     LIMIT,
     Address,
@@ -54,6 +63,29 @@ def retry_with_longer_timeouts(attempt: Callable[[int], CheckResult], rule: Requ
     if result.headline == BUSY:
         return result
     return broken_unless_busy(result.headline, list(result.steps), rule)
+
+
+# Workers that begin in the same state in a notebook and in grading.
+
+
+def fresh_worker(function: Callable[..., Any], *first: Any) -> IsolatedWorker:
+    """Return a worker whose process has not run the student's code yet.
+
+    A sandbox keeps its process between workers, along with any bytes that a decoder has left in a global or a class.
+    """
+    worker = IsolatedWorker(function, *first)
+    if worker.runner is not None:
+        worker.runner.ask(_exit, (), (), STARTUP_TIMEOUT)
+        worker.runner.ask(_start, (), (), STARTUP_TIMEOUT)
+    return worker
+
+
+def _exit(_: Any) -> None:
+    os._exit(0)
+
+
+def _start(_: Any) -> None:
+    """Do nothing. The call makes a new process load this module before any call is timed."""
 
 
 # The other ends of connections: a scripted server for a student's client, and a raw client for a student's server.
@@ -307,24 +339,62 @@ def _forward(source: socket.socket, sink: socket.socket, size: int, relay: Peer)
 TICK = 0.01  # seconds
 END = b""  # A piece is never empty, so this one stands for a call to `finish`.
 GAVE_UP = 75  # The exit code with which a peer ends the worker once the client has had enough time.
+MAX_SILENCE = 1.0  # After this many seconds, a peer stops waiting for the rest of a message.
+OVERSIZED_HEADER = (LIMIT + 1).to_bytes(4, "big")
+INVALID_FRAME = b"\0\0\0\1\xff"
+_decoders: dict[int, Any] = {}  # By stream.
 
 
-def decode_piece(decoder_class: Any, decoders: dict[int, Any], stream: int, piece: bytes) -> Any:
+def is_readable_within(connection: socket.socket, seconds: float) -> bool:
+    """Wait for input. The time is counted in ticks, so a stall of this process uses up only one of them."""
+    return any(select.select([connection], [], [], TICK)[0] for _ in range(ceil(seconds / TICK)))
+
+
+def decode_piece(decoder_class: Any, stream: int, piece: bytes) -> Any:
     """Pass a piece to the decoder of a stream, and return the messages."""
-    if stream not in decoders:
-        decoders[stream] = decoder_class()
+    if stream not in _decoders:
+        _decoders[stream] = decoder_class()
     if piece == END:
-        decoders[stream].finish()
+        _decoders[stream].finish()
         return None
-    messages = decoders[stream].feed(piece)
+    messages = _decoders[stream].feed(piece)
     return messages if messages is None or isinstance(messages, str | bytes) else list(messages)
 
 
-def reply_in_pieces(pieces: Sequence[bytes], closes: bool, grace: float, peer: Peer, client: socket.socket) -> None:
-    """Read a frame, send a piece every other tick, and then give the client `grace` seconds to finish."""
+def has_working_encode(part: Any) -> bool:
+    """Return whether the `encode` that a part uses, if any, is good enough for the steps."""
+    encode = getattr(part, "__globals__", {}).get("encode", frame)
+    return all(encode(message) == frame(message) for message in ("hi", "hö", "", "x" * LARGE_MESSAGE))
+
+
+def has_working_decoder(part: Any) -> bool:
+    """Return whether the `Decoder` that a part uses, if any, is good enough for the steps."""
+    decoder_class = getattr(part, "__globals__", {}).get("Decoder", ReferenceDecoder)
+    hello = frame("hello")
+    pieces = (hello[:2], hello[2:6], hello[6:] + frame("ö") + hello[:5], hello[5:], END)
+    if [decode_piece(decoder_class, 0, piece) for piece in pieces] != [[], [], ["hello", "ö"], ["hello"], None]:
+        return False
+    for data, error in ((hello[:6], Truncated), (OVERSIZED_HEADER, FrameTooLarge), (INVALID_FRAME, UnicodeDecodeError)):
+        with suppress(error):
+            decoder = decoder_class()
+            list(decoder.feed(data))
+            if error is Truncated:
+                decoder.finish()
+            return False
+    return True
+
+
+def reply_in_pieces(
+    size: int, pieces: Sequence[bytes], closes: bool, grace: float, peer: Peer, client: socket.socket
+) -> None:
+    """Read `size` bytes, send a piece every other tick, and then give the client `grace` seconds to finish."""
     client.settimeout(None)
     client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    peer.read_frame(client)
+    with suppress(ValueError):  # `select` raises this if the exchange has ended and the socket is closed.
+        while len(peer.received) < size and is_readable_within(client, MAX_SILENCE):
+            if not (data := client.recv(READ_SIZE)):
+                return
+            peer.received += data
     for piece in pieces:
         client.sendall(piece)
         peer.stopped.wait(2 * TICK)
@@ -334,18 +404,21 @@ def reply_in_pieces(pieces: Sequence[bytes], closes: bool, grace: float, peer: P
         os._exit(GAVE_UP)
 
 
-def exchange_hello(exchange: Any, instead: Replacements, script: Any, timeout: float) -> tuple[Outcome, bytes, float]:
-    """Send "hello" to a peer, and return the outcome, the bytes that the peer received, and the duration.
+def exchange_with_peer(
+    exchange: Any, instead: Replacements, script: Any, message: str, timeout: float
+) -> tuple[Outcome, bytes, float]:
+    """Send a message to a peer, and return the outcome, the bytes that the peer received, and the duration.
 
     The peer runs in the same process, so that whatever stalls the client also stalls the peer's count of ticks.
     """
-    outcome: Outcome
-    with Peer(script) as peer, PartialSocket.wrap(socket.create_connection(peer.address)) as connection:
+    with Peer(script, SMALL_BUFFER) as peer, PartialSocket.wrap(socket.create_connection(peer.address)) as connection:
+        set_buffers(connection, SMALL_BUFFER)
         began = time.perf_counter()
         try:
             with replaced(exchange, instead):
-                outcome = Returned(exchange(connection, "hello", timeout))
+                outcome = Returned(exchange(connection, message, timeout))
         except Exception as error:
             peer.stopped.set()  # Describing the error may take a while.
-            outcome = capture_error(error)
+            duration = time.perf_counter() - began
+            return capture_error(error), bytes(peer.received), duration
         return outcome, bytes(peer.received), time.perf_counter() - began

@@ -1,8 +1,7 @@
-"""The ungraded steps of each task. As in the graded checks, the student's code runs only in other processes."""
+"""The steps of each task. As in the graded checks, the student's code runs only in other processes."""
 
 from __future__ import annotations
 
-import select
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -10,7 +9,7 @@ from dataclasses import dataclass
 from functools import partial, wraps
 from typing import Any, NoReturn
 
-from ds101.errors import Crash, CrashKind, NodeError, Timeout
+from ds101.errors import Crash, CrashKind, LaunchError, NodeError, Timeout
 from ds101.labs.functions.formatting import format_bytes, format_outcome, format_value
 from ds101.labs.functions.isolated_call import (
     Died,
@@ -24,6 +23,7 @@ from ds101.labs.functions.isolated_call import (
 )
 from ds101.labs.lab01.given import (
     LIMIT,
+    MAX_SEND,
     Address,
     FrameTooLarge,
     Replacements,
@@ -35,13 +35,20 @@ from ds101.labs.lab01.harness import (
     BUSY,
     END,
     GAVE_UP,
+    INVALID_FRAME,
+    LARGE_MESSAGE,
+    OVERSIZED_HEADER,
     STALL_TIMEOUT,
     TICK,
     RawClient,
     ReferenceDecoder,
     decode_piece,
-    exchange_hello,
+    exchange_with_peer,
     frame,
+    fresh_worker,
+    has_working_decoder,
+    has_working_encode,
+    is_readable_within,
     reference_encode,
     reply_in_pieces,
     reset_on_close,
@@ -57,19 +64,19 @@ from ds101.processes.launcher import preload
 # a clock, because a busy machine then prolongs them as much as it delays the solution.
 GRACE = 0.5  # The seconds that a solution has to react.
 SHORT_TIMEOUT = 0.1  # seconds
-OVERSIZED_HEADER = (LIMIT + 1).to_bytes(4, "big")
-INVALID_FRAME = b"\0\0\0\1\xff"
+REPETITIONS = 3  # A delay can hide a bug by joining two pieces or by causing a timeout, but hardly this often in a row.
+PROBE_FACTOR = 5  # A late server gets this many times as long as the machine currently needs to start a process.
 
 
 def _worker(function: Callable[..., Any], *first: Any) -> IsolatedWorker:
     preload(frame.__module__)
-    return IsolatedWorker(function, *first)
+    return fresh_worker(function, *first)
 
 
 def _require_responsive_machine() -> None:
-    """End the step without a result if a delay says nothing about the solution."""
+    """End the step without a result if a delay says nothing about the solution. The grader then holds the grade."""
     if not machine_meets_deadline(STALL_TIMEOUT):
-        raise TimeoutError(BUSY.removesuffix("."))
+        raise LaunchError(BUSY.removesuffix("."))
 
 
 def _expect(
@@ -135,7 +142,7 @@ DECODER_LADDER = Ladder("Decoder")
 
 def _decode(example: Example, *streams: Sequence[tuple[bytes, Any]]) -> None:
     """Give each stream to a new decoder. A stream is a list of pieces, each with its expected result."""
-    with _worker(decode_piece, example.parts["Decoder"], {}) as worker:
+    with _worker(decode_piece, example.parts["Decoder"]) as worker:
         for number, stream in enumerate(streams):
             example.note("decoder = Decoder()")
             for piece, expected in stream:
@@ -187,7 +194,12 @@ def rejects_invalid_frames(example: Example) -> None:
     Raise `FrameTooLarge` as soon as a header announces more than `LIMIT` bytes. Do not catch the `UnicodeDecodeError`
     of a payload that is not valid UTF-8.
     """
-    _decode(example, [(OVERSIZED_HEADER, FrameTooLarge)], [(HELLO, ["hello"]), (INVALID_FRAME, UnicodeDecodeError)])
+    _decode(
+        example,
+        [(OVERSIZED_HEADER, FrameTooLarge)],
+        [(HELLO, ["hello"]), (INVALID_FRAME, UnicodeDecodeError)],
+        [(LIMIT.to_bytes(4, "big"), [])],
+    )
 
 
 @DECODER_LADDER.step
@@ -196,34 +208,26 @@ def detects_truncation(example: Example) -> None:
 
     In `finish`, raise `Truncated` if you have received only part of a frame.
     """
-    truncated = ([(HELLO[:size], []), (END, Truncated)] for size in (2, 4))
+    truncated = ([(HELLO[:size], []), (END, Truncated)] for size in (2, 4, 6))
     _decode(example, [(HELLO, ["hello"]), (END, None)], *truncated)
 
 
 # Tasks 3 and 4 use the student's `encode` and `Decoder`, unless a step fails and one of these has a bug.
 
-# The parts that last needed a replacement. Without this, a buggy decoder could make every step wait for a timeout.
-_last_repaired: list[Any] = []
-
-
-def _try_decoder(example: Example) -> None:
-    pieces = [(HELLO[:2], []), (HELLO[2:6], []), (HELLO[6:] + frame("ö") + HELLO[:5], ["hello", "ö"])]
-    errors = ([(OVERSIZED_HEADER, FrameTooLarge)], [(INVALID_FRAME, UnicodeDecodeError)])
-    _decode(example, [*pieces, (HELLO[5:], ["hello"]), (END, None)], [(HELLO[:6], []), (END, Truncated)], *errors)
+# The replacements for the part that is being checked, once one of its steps has failed. Without this, a buggy decoder
+# could make every step wait for a timeout.
+_replacements: dict[Any, Replacements] = {}
 
 
 def _replacements_for(part: Any) -> Iterator[tuple[str, Any]]:
     """Yield the name and the reference version of each earlier part that does not work."""
-    namespace = getattr(part, "__globals__", {})
-    for name, play, reference in (
-        ("encode", builds_frame, reference_encode),
-        ("Decoder", _try_decoder, ReferenceDecoder),
+    for name, works, reference in (
+        ("encode", has_working_encode, reference_encode),
+        ("Decoder", has_working_decoder, ReferenceDecoder),
     ):
-        try:
-            if name in namespace:
-                with capturing():
-                    play(Example(namespace))
-        except StepFailedError:
+        with capturing(), _worker(works, part) as worker:
+            outcome = worker.ask(timeout=STALL_TIMEOUT)
+        if outcome != Returned(True):
             yield name, reference
 
 
@@ -231,20 +235,24 @@ def _step_of(ladder: Ladder) -> Callable[[Callable[[Example, Replacements], None
     """Return a decorator for a step that is repeated with replacements if an earlier part may have made it fail."""
 
     def add(play: Callable[[Example, Replacements], None]) -> None:
+        is_first = not ladder.steps
+
         @ladder.step
         @wraps(play)
         def play_with_working_parts(example: Example) -> None:
             part = example.parts[ladder.part]
-            solution = [part, *map(getattr(part, "__globals__", {}).get, ("encode", "Decoder"))]
-            if solution != _last_repaired:
+            if is_first:  # An earlier check must not affect this one.
+                _replacements.clear()
+            if part not in _replacements:
                 try:
                     return play(example, ())
                 except StepFailedError as error:
-                    is_unwritten = error.crash and error.crash.kind is CrashKind.NOT_YET
-                    if is_unwritten or not any(_replacements_for(part)):
+                    if error.crash and error.crash.kind is CrashKind.NOT_YET:
                         raise
-                _last_repaired[:] = solution
-            instead = tuple(_replacements_for(part))
+                    _replacements[part] = tuple(_replacements_for(part))
+                    if not _replacements[part]:
+                        raise
+            instead = _replacements[part]
             example.lines[:] = [f"Your {name} does not work yet, so the reference is used." for name, _ in instead]
             forget_output()
             return play(example, instead)
@@ -259,26 +267,41 @@ REPLY_FRAME = frame(REPLY)
 
 
 def _exchange(
-    example: Example, instead: Replacements, pieces: Sequence[bytes], expected: Any, grace: float = GRACE
+    example: Example,
+    instead: Replacements,
+    pieces: Sequence[bytes],
+    expected: Any,
+    grace: float = GRACE,
+    *,
+    length: int = 0,
+    reads: bool = True,
 ) -> None:
-    """Call `exchange` with a peer that replies with these pieces, and that then closes if `Truncated` is expected."""
+    """Call `exchange` with a peer that replies with these pieces, and that then closes if `Truncated` is expected.
+
+    The message is "hello", unless it must have a certain `length`.
+    """
     timeout = SHORT_TIMEOUT if expected is TimeoutError else AMPLE_TIMEOUT
-    call = f"exchange(connection, 'hello', timeout={timeout:g})"
-    script = partial(reply_in_pieces, pieces, expected is Truncated, grace)
-    with _worker(exchange_hello, example.parts["exchange"], instead, script) as worker:
-        result = worker.ask(timeout, timeout=STALL_TIMEOUT)
+    message = "x" * length or "hello"
+    argument = f"'x' * {length:_}" if length else repr(message)
+    call = f"exchange(connection, {argument}, timeout={timeout:g})"
+    sent = frame(message)
+    script = partial(reply_in_pieces, len(sent) if reads else 0, pieces, expected is Truncated, grace)
+    # A peer with a short grace period ends the call itself, and its ticks take longer on a busy machine.
+    limit = STALL_TIMEOUT if grace == AMPLE_TIMEOUT else AMPLE_TIMEOUT / 4
+    with _worker(exchange_with_peer, example.parts["exchange"]) as worker:
+        result = worker.ask(instead, script, message, timeout, timeout=limit)
     if result == Died(GAVE_UP):
         wanted = f"raised {expected.__name__}" if isinstance(expected, type) else f"returned {expected!r}"
         example.note(f"{call} was still running {GRACE:g} s after it should have ended")
         example.fail(f"{call} should have {wanted}.")
     outcome, received, duration = result.value if isinstance(result, Returned) else (result, b"", 0.0)
-    if not HELLO.startswith(received):
-        example.fail(f"exchange sent bytes that begin with {format_bytes(received)}, instead of {format_bytes(HELLO)}.")
+    if not sent.startswith(received):
+        example.fail(f"exchange sent bytes that begin with {format_bytes(received)}, instead of {format_bytes(sent)}.")
     _expect(example, call, outcome, expected)
     if expected is TimeoutError:
         example.require(duration > timeout / 2, f"It gave up after only {duration:.3f} s.")
     else:
-        example.require(received == HELLO, f"It should first have sent the message's frame, {format_bytes(HELLO)}.")
+        example.require(received == sent, f"exchange sent only {len(received):,} of the frame's {len(sent):,} bytes.")
 
 
 @_step_of(EXCHANGE_LADDER)
@@ -289,6 +312,7 @@ def returns_reply(example: Example, instead: Replacements) -> None:
     """
     example.note(f"The peer reads a frame, and replies {REPLY!r} in one piece.")
     _exchange(example, instead, [REPLY_FRAME], REPLY, grace=AMPLE_TIMEOUT)
+    _exchange(example, instead, [REPLY_FRAME], REPLY, length=MAX_SEND)
 
 
 @_step_of(EXCHANGE_LADDER)
@@ -298,7 +322,8 @@ def reads_split_reply(example: Example, instead: Replacements) -> None:
     Call `recv` in a loop, until the decoder returns a message.
     """
     example.note(f"The peer replies {REPLY!r} in three pieces.")
-    _exchange(example, instead, [REPLY_FRAME[:2], REPLY_FRAME[2:6], REPLY_FRAME[6:]], REPLY, grace=AMPLE_TIMEOUT)
+    for _ in range(REPETITIONS):
+        _exchange(example, instead, [REPLY_FRAME[:2], REPLY_FRAME[2:6], REPLY_FRAME[6:]], REPLY, grace=AMPLE_TIMEOUT)
 
 
 @_step_of(EXCHANGE_LADDER)
@@ -319,6 +344,8 @@ def times_out(example: Example, instead: Replacements) -> None:
     """
     example.note("The peer reads the message, and never replies.")
     _exchange(example, instead, [], TimeoutError, grace=SHORT_TIMEOUT + GRACE)
+    example.note("Another peer does not even read the message.")
+    _exchange(example, instead, [], TimeoutError, grace=SHORT_TIMEOUT + GRACE, length=LARGE_MESSAGE, reads=False)
 
 
 @_step_of(EXCHANGE_LADDER)
@@ -329,7 +356,8 @@ def keeps_deadline(example: Example, instead: Replacements) -> None:
     """
     example.note(f"The peer sends a long reply, one byte every {2 * TICK:g} s.")
     count = round((SHORT_TIMEOUT + GRACE) / (2 * TICK))
-    _exchange(example, instead, [bytes([byte]) for byte in frame("x" * count)[:count]], TimeoutError, grace=TICK)
+    for _ in range(REPETITIONS):
+        _exchange(example, instead, [bytes([byte]) for byte in frame("x" * count)[:count]], TimeoutError, grace=TICK)
 
 
 # Task 4
@@ -385,6 +413,10 @@ class _Server:
         else:
             self.fail(client, f"The server should have closed the connection, but it was open after {grace:g} s.")
 
+    def await_read(self, client: RawClient) -> None:
+        """Wait until the beginning of an echo shows that the server has read the latest piece."""
+        self._has_input(client, GRACE)
+
     def expect_service(self) -> None:
         with self.connect() as client:
             self.greet(client)
@@ -393,11 +425,11 @@ class _Server:
         return client.receive(1) if not client.problem and self._has_input(client, grace) else b""
 
     def _has_input(self, client: RawClient, grace: float) -> bool:
-        has_input = partial(select.select, [client.connection], [], [], TICK)
-        if any(has_input()[0] for _ in range(round(grace / TICK))):
+        if is_readable_within(client.connection, grace):
             return True
+        began = time.perf_counter()
         _require_responsive_machine()
-        if has_input()[0]:
+        if is_readable_within(client.connection, PROBE_FACTOR * (time.perf_counter() - began)):
             return True
         if grace >= STALL_TIMEOUT and self.process.alive:  # The later steps would take as long.
             message = f"The server did not send the whole echo within {grace:g} s"
@@ -444,8 +476,7 @@ def keeps_echoing(example: Example, instead: Replacements) -> None:
     with _serving(example, instead) as server, server.connect() as client:
         server.greet(client)
         server.send(client, data[:-2], "'a', 'b' and the beginning of 'ö'")
-        # The pause lets the rest arrive in a separate `recv`. No condition shows that the server has read a piece.
-        time.sleep(2 * TICK)
+        server.await_read(client)
         server.send(client, data[-2:], "the rest")
         server.expect_echo(client, data)
 
@@ -486,8 +517,8 @@ def survives_crash(example: Example, instead: Replacements) -> None:
     with _serving(example, instead) as server:
         with server.connect() as client:
             server.greet_twice(client)
-            server.send(client, HELLO[:6], "part of a frame")
-            time.sleep(2 * TICK)  # A reset can discard the bytes that the server has not read yet.
+            server.send(client, HELLO + HELLO[:6], "'hello' and part of another frame")
+            server.await_read(client)  # A reset can discard the bytes that the server has not read yet.
             example.note("Client 1 crashes, which resets its connection.")
             with suppress(OSError):  # On macOS, this fails if the server has already dropped the connection.
                 reset_on_close(client.connection)

@@ -15,7 +15,7 @@ from typing import Any
 from ds101.checks.result import CheckResult
 from ds101.labs.functions.isolated_call import IsolatedWorker, Outcome, Returned, forget_output
 from ds101.labs.lab01.given import Replacements
-from ds101.labs.lab01.harness import ReferenceDecoder, frame, reference_encode
+from ds101.labs.lab01.harness import ReferenceDecoder, frame, fresh_worker, reference_encode
 from ds101.labs.lab01.properties.common import CALL_TIMEOUT
 from ds101.labs.lab01.properties.task1_encode import frame_format, size_limit
 from ds101.labs.lab01.properties.task2_decoder import (
@@ -102,7 +102,7 @@ class DependentPart:
         return bool(self.replacements)
 
     def _run(self, function: Callable[..., Any]) -> Outcome:
-        with capturing(), IsolatedWorker(function, self.part) as worker:
+        with capturing(), fresh_worker(function, self.part) as worker:
             return worker.ask(timeout=CALL_TIMEOUT)
 
     def _is_buggy(self, dependency: Dependency) -> bool:
