@@ -413,6 +413,7 @@ check("lab02", Server, seed=seed, size=size)
 #   Answers to earlier operations may still arrive.
 # - If the deadline comes without an answer, report `Unknown`. You may do so a little early, provided that you have
 #   followed the rules above.
+# - Give every `Request` a positive sequence number, as Task 1 promises the server, even if your own server accepts 0.
 # </details>
 
 

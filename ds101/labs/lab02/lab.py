@@ -41,7 +41,7 @@ LAB = Lab(
         "VolatileServer": (COMPLETES_CALLS, COUNTS_CHARGES),
     },
     field_rules=(
-        # The number 0 is harmless with many servers, so only a step reports it.
+        # The number 0 is harmless with many servers, so it must not be blamed for another failure.
         *(FieldRule(kind, "number", lambda sent: sent.number >= 0, *NUMBER) for kind in (Request, Cancel, Reply)),
         *(FieldRule(kind, "charges", lambda sent: sent.charges > 0, *TOTAL) for kind in (Reply, Done)),
         FieldRule(Refused, "incarnation", lambda sent: sent.incarnation > 0, *INCARNATION),

@@ -1,4 +1,4 @@
-"""The ungraded steps of each task."""
+"""The steps of each task."""
 
 from __future__ import annotations
 
@@ -16,9 +16,11 @@ from ds101.labs.lab02.given import (
     Request,
     Unknown,
 )
+from ds101.labs.lab02.harness import Inspect, Stored, inspectable
 from ds101.labs.ladders import Example, Ladder
-from ds101.labs.ladders.example import Allowed
+from ds101.labs.ladders.example import ROUND_TRIP, Allowed
 from ds101.labs.specification import Parts
+from ds101.labs.stages.student_nodes import measurable
 from ds101.model.node import Node
 from ds101.text import counted
 
@@ -26,6 +28,8 @@ READER = "n2"
 WITHIN = 1.0  # The passenger's deadline, in seconds.
 EARLY = 0.15 * WITHIN  # No client may give up this soon.
 OUTCOME_TIMEOUT = WITHIN + 0.1  # The outcome may leave exactly at the deadline.
+LONG_WITHIN = 2.4 * WITHIN  # Every timer of an earlier operation is due in the first half of this time.
+MAX_WRITES = 4  # A server crashes after each of a handler's first writes, up to this number.
 
 
 def _server_and_client(parts: Parts) -> dict[str, type[Node]]:
@@ -132,6 +136,9 @@ def answers_retry(example: Example) -> None:
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
+    first, *later = (reply.message for reply in example.sent(Reply))
+    for reply in later:
+        example.require(reply.charges == first.charges, f"The retry got two different replies, {first} and {reply}.")
     example.expect(SERVER, Request("n3", 1, "ada"), Reply(1, "ada", 2))
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
 
@@ -159,6 +166,15 @@ def survives_restart(example: Example) -> None:
     example.restart(SERVER)
     example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
     example.expect(SERVER, Request("n2", 3, "ada"), Reply(3, "ada", 3))
+    for writes in range(1, MAX_WRITES + 1):
+        example.begin()
+        example.world.crash(SERVER, during=Request, effects=writes)
+        example.note(f"{SERVER} will crash after {counted(writes, 'assignment')} to self.storage.")
+        if example.call(SERVER, Request("n2", 1, "ada")) is not None:
+            return  # The handler has no further write.
+        example.restart(SERVER)
+        example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
+        example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
 
 
 @SERVER_LADDER.step
@@ -180,6 +196,7 @@ def keeps_answers_final(example: Example) -> None:
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 1), Reply(1, "ada", 1))
+    example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2), Cancelled(2))
     example.restart(SERVER)
     example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
@@ -200,6 +217,30 @@ def ignores_late_cancel(example: Example) -> None:
 # Task 2
 
 CLIENT_LADDER = Ladder("Client", nodes=_server_and_client)
+
+
+def _expect_outcomes(example: Example, count: int) -> None:
+    outcomes = len(example.sent(Done)) + len(example.sent(Failed)) + len(example.sent(Unknown))
+    message = f"{READER} reported {counted(outcomes, 'outcome')} for {counted(count, 'Charge')}."
+    example.require(outcomes == count, message)
+
+
+def _charge_after_losses(example: Example) -> None:
+    """Charge a new card while the first half of the time passes without an answer."""
+    ended = {request.message.number for request in example.sent(Request)}
+    example.note(f"The network loses every message from {READER} during the next {WITHIN / 2:g} s.")
+    call = example.start(READER, Charge("bo", WITHIN))
+    began = example.mark()
+    with example.world.partition([READER], [SERVER]):
+        example.world.wait(WITHIN / 2)
+    for cancel in example.sent(Cancel, after=began):
+        message = f"{READER} sent {cancel.message} for the new operation, as if it had already given up on it."
+        example.require(cancel.message.number in ended, message)
+    requests = [each.message for each in example.sent(Request) if each.message.card == "bo"]
+    for retry in requests[1:]:
+        message = f"{READER} retried {requests[0]} as {retry}, but a retry should have had the same number."
+        example.require(retry.number == requests[0].number, message)
+    example.expect_reply(call, Done("bo", 1), timeout=OUTCOME_TIMEOUT)
 
 
 @CLIENT_LADDER.step
@@ -227,10 +268,7 @@ def retries(example: Example) -> None:
     and set the timer again.
     """
     _charge(example, Done("ada", 1))
-    example.note(f"The network loses every message from {READER} during the next {WITHIN / 2:g} s.")
-    example.world.partition([READER], [SERVER])
-    example.world.later(WITHIN / 2, example.world.heal)
-    _charge(example, Done("ada", 2))
+    _charge_after_losses(example)
 
 
 @CLIENT_LADDER.step
@@ -249,6 +287,9 @@ def ignores_earlier_answer(example: Example) -> None:
     example.note("A delayed duplicate of the first reply arrives:")
     example.send(SERVER, READER, replies[-1].message)
     example.expect_reply(call, Done("bo", 1), timeout=OUTCOME_TIMEOUT)
+    example.note("A duplicate of the second reply arrives while no operation is in progress:")
+    example.send(SERVER, READER, example.sent(Reply, receiver=READER)[-1].message)
+    _expect_outcomes(example, 2)
 
 
 @CLIENT_LADDER.step
@@ -260,17 +301,15 @@ def reports_unknown(example: Example) -> None:
     """
     _charge(example, Done("ada", 1))
     example.crash(SERVER)
-    _charge(example, Unknown())
+    began = example.world.now
+    example.expect(READER, Charge("ada", LONG_WITHIN), Unknown(), timeout=LONG_WITHIN + 0.1)
+    waited = example.world.now - began
+    message = f"{READER} reported Unknown after only {waited:.1f} of the {LONG_WITHIN:g} s that it was allowed."
+    example.require(waited > LONG_WITHIN / 2, message)
     example.restart(SERVER)
-    ended = {request.message.number for request in example.sent(Request)}
-    # The operation that ended as Unknown may still take effect, so this one charges another card.
-    call = example.start(READER, Charge("bo", WITHIN))
-    began = example.mark()
-    example.world.wait(EARLY)
-    for cancel in example.sent(Cancel, after=began):
-        message = f"{READER} sent {cancel.message} for the new operation, as if it had already given up on it."
-        example.require(cancel.message.number in ended, message)
-    example.expect_reply(call, Done("bo", 1), timeout=OUTCOME_TIMEOUT)
+    _charge_after_losses(example)
+    example.wait(WITHIN)
+    _expect_outcomes(example, 3)
 
 
 @CLIENT_LADDER.step
@@ -284,6 +323,19 @@ def reports_failed(example: Example) -> None:
     example.note("From now on, every Request is lost, but other messages arrive.")
     _lose_requests(example, times=100_000)
     _charge(example, Failed())
+    answers = example.sent(Cancelled, receiver=READER)
+    example.require(answers, f"{READER} reported Failed without a Cancelled from the server.")
+    example.note("From now on, every Cancel is lost too.")
+    example.world.partition([READER], [SERVER], one_way=True)
+    call = example.start(READER, Charge("bo", WITHIN))
+    example.world.wait(ROUND_TRIP)
+    example.note("A delayed duplicate of the earlier Cancelled arrives:")
+    example.send(SERVER, READER, answers[-1].message)
+    example.expect_reply(call, Unknown(), timeout=OUTCOME_TIMEOUT)
+    for cancel in example.sent(Cancel):
+        for request in example.sent(Request, since=cancel.at + ROUND_TRIP):
+            message = f"{READER} sent {request.message} again after it had given up and sent {cancel.message}."
+            example.require(request.message.number != cancel.message.number, message)
 
 
 # Task 3
@@ -297,6 +349,23 @@ def _incarnation(example: Example, number: int = 1) -> int:
     example.require(refused.number == number, f"The refusal should have carried the request's number, {number}.")
     example.require(refused.incarnation > 0, "The refusal should have named a positive incarnation number.")
     return refused.incarnation
+
+
+def _expect_unchanged_storage(example: Example, kind: type[Request | Cancel]) -> None:
+    """Compare a new server's storage after its first and its second operation of this kind."""
+    # In a sandbox, only a measurable node stores equal values as equal bytes.
+    example.begin(lambda parts: {SERVER: inspectable(measurable(parts["VolatileServer"]))})
+    current = _incarnation(example)
+    snapshots: list[Stored] = []
+    for number in (1, 2):
+        message = Request("n2", number, "ada", current) if kind is Request else Cancel("n2", number, current)
+        example.call(SERVER, message)
+        snapshots.append(example.world.call(SERVER, Inspect()))
+    before, after = snapshots
+    for key, _ in sorted(before.checksums.items() ^ after.checksums.items()):
+        example.fail(
+            f"The {kind.__name__} changed self.storage[{key!r}], but only a restart should change the storage."
+        )
 
 
 def _begin_with_client(example: Example) -> None:
@@ -324,6 +393,8 @@ def executes_once(example: Example) -> None:
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 2, "ada", current), Reply(2, "ada", 2))
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1), None)
+    example.expect(SERVER, Request("n2", 3, "ada", current), Reply(3, "ada", 3))
+    _expect_unchanged_storage(example, Request)
 
 
 @VOLATILE_LADDER.step
@@ -345,6 +416,7 @@ def cancels_in_memory(example: Example) -> None:
     """
     current = _incarnation(example)
     example.expect(SERVER, Cancel("n2", 1, 0), Refused(1, current))
+    example.expect(SERVER, Cancel("n2", 1, current + 5), Refused(1, current))
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 1, current), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2, current), Cancelled(2))
@@ -363,7 +435,10 @@ def takes_new_incarnation(example: Example) -> None:
         example.restart(SERVER)
         current = _incarnation(example, number)
         example.require(current > earlier, f"The incarnation number should have been higher than {earlier}.")
+        example.expect(SERVER, Request("n2", number, "ada", earlier), Refused(number, current))
         earlier = current
+    _expect_unchanged_storage(example, Request)
+    _expect_unchanged_storage(example, Cancel)
 
 
 @VOLATILE_LADDER.step
@@ -397,10 +472,13 @@ def reports_unknown_after_restart(example: Example) -> None:
     _charge(example, Done("ada", 1))
     call = example.start(READER, Charge("ada", WITHIN))
     began = example.mark()
-    with example.world.partition([SERVER], [READER], one_way=True):
-        example.world.wait(0.05)
-    if not example.sent(Reply, after=began):  # A client may begin every operation with incarnation 0.
-        return
+    deadline = example.world.now + WITHIN
+    # Refusals still arrive, because a client may begin every operation with incarnation 0.
+    kind = next((type(reply.message) for reply in example.sent(Reply)), Reply)
+    with example.world.drop(kind, SERVER, READER, times=100_000):
+        while not example.sent(Reply, after=began) and example.world.now < deadline:
+            example.world.wait(ROUND_TRIP)
+    example.require(example.sent(Reply, after=began), f"{SERVER} should have executed the second operation too.")
     example.note(f"{SERVER} executes the request, but its reply is lost.")
     example.restart(SERVER)
     example.expect_reply(call, Unknown(), timeout=OUTCOME_TIMEOUT)

@@ -12,6 +12,7 @@ from ds101.labs.lab02.harness import Stored
 from ds101.labs.lab02.stages import (
     CLIENT_MODEL_CHECK,
     CLIENT_PROCESSES,
+    CLIENT_ROUNDS,
     CLIENT_SIMULATIONS,
     SERVER_GROWTH,
     SERVER_MODEL_CHECK,
@@ -110,7 +111,7 @@ def bounded_state(run: Run) -> CheckResult:
 
 # Task 2: the client retries, cancels, and reports one justified outcome by the deadline.
 
-CLIENT_STAGES: tuple[Stage, ...] = (*CLIENT_SIMULATIONS, CLIENT_MODEL_CHECK, CLIENT_PROCESSES)
+CLIENT_STAGES: tuple[Stage, ...] = (*CLIENT_SIMULATIONS, CLIENT_MODEL_CHECK, CLIENT_ROUNDS, CLIENT_PROCESSES)
 client_property = partial(property_of, "lab02", needs=("Server", "Client"), trace_filter=without_timer_changes)
 
 
@@ -119,7 +120,7 @@ client_property = partial(property_of, "lab02", needs=("Server", "Client"), trac
     title="by its deadline",
     display_name="timely completion",
     hint="Which of the client's timers is running at this point, and which message would end the wait?",
-    stages=(*CLIENT_SIMULATIONS, CLIENT_PROCESSES),
+    stages=(*CLIENT_SIMULATIONS, CLIENT_ROUNDS, CLIENT_PROCESSES),
     liveness=True,
 )
 def timely_completion(run: Run) -> CheckResult:

@@ -287,6 +287,12 @@ def late_messages(random: Random) -> System:
     return replace(system, operations=(), faults=(), crashable=(), fixed_workload={"ada": calls}, fixed_faults=events)
 
 
+def numbered_rounds(random: Random) -> System:
+    """The rounds of `late_messages`, in which the reader's sequence numbers must suit every correct server."""
+    system = late_messages(random)
+    return replace(system, settings={**system.settings, "positive_numbers": True})
+
+
 def for_processes(system: System) -> System:
     """Scale a system down to about two seconds of real time."""
     loss = faults.LOSS.between((SERVER, ANY)) if len(system.names) == 1 else faults.LOSS

@@ -9,7 +9,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds, inconcl
 from ds101.explorer import View
 from ds101.labs.lab02.analysis import requirements
 from ds101.labs.lab02.analysis.client_model import ClientModel
-from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup
+from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_message
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
 from ds101.labs.stages import Aim, RequiredEvidence
@@ -45,7 +45,20 @@ def _analyze(trace: Trace, is_volatile: bool, is_exact: bool) -> Findings:
 
 
 def _findings_of(run: Run, is_volatile: bool) -> Findings:
-    return _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
+    findings = _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
+    if run.settings.get("positive_numbers"):
+        _check_numbers(findings)
+    return findings
+
+
+def _check_numbers(findings: Findings) -> None:
+    for event in findings.trace:
+        if (event.kind, event.type) == ("send", "Request") and event.body["number"] < 1:
+            findings.report(
+                RuleGroup.AT_MOST_ONCE,
+                requirements.POSITIVE_NUMBER,
+                f"{event.src} sent {format_message(event)}, but its sequence number should have been positive.",
+            )
 
 
 def verdict(run: Run, *rules: RuleGroup, requires: RuleGroup | None = None, volatile: bool = False) -> CheckResult:

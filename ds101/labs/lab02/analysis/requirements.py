@@ -98,6 +98,11 @@ NEW_NUMBER = Requirement(
     "A sequence number belongs to one Charge, and each Request with that number names that Charge's card.",
     "When does the client take a new number? Can a timer of an earlier operation still cause a Request?",
 )
+POSITIVE_NUMBER = Requirement(
+    "Each Request has a positive sequence number.",
+    "Which number does the first operation get? Your own server may accept it, but what would a server do whose table "
+    "begins with 0 for every client?",
+)
 ONE_ATTEMPT = Requirement(
     "A client never sends two different requests that could both be executed for one Charge.",
     "Which fields let the server recognize a retry? May the client change any of them while an earlier Request could "
