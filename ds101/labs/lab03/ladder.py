@@ -1,4 +1,4 @@
-"""The ungraded steps of each task. The student's node is always n1, and the steps act for its peers."""
+"""The steps of each task. The student's node is always n1, and the steps act for its peers."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from itertools import pairwise
 
 from ds101.labs.lab03.given import SUSPECTS, TRUSTS, Ack, Heartbeat, Ping, PingRequest, Round
 from ds101.labs.ladders import Example, Ladder, Peer, Sent
-from ds101.labs.ladders.example import NodesOf
+from ds101.labs.ladders.example import ROUND_TRIP, NodesOf
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.model.node import on
@@ -15,6 +15,7 @@ from ds101.units import Seconds
 PERIOD, TIMEOUT, HELPERS = 1.0, 3.0, 2  # The times are those of the primer's worked example.
 SLACK = PERIOD / 20  # The graded checks allow a timer to be off by this much.
 PEERS = ("n2", "n3", "n4")
+MANY_PEERS = tuple(f"n{number}" for number in range(2, 10))
 PROBE_ROUNDS = 2 * (1 + len(PEERS))  # Every peer must be pinged within this many rounds.
 Entry = tuple[int, bool]
 
@@ -31,9 +32,9 @@ class BeatingPeer(Peer):
         self.set_timer(timer, after=PERIOD)
 
 
-def _among(part: str, peer: type[Peer] = Peer, **changes: float) -> NodesOf:
+def _among(part: str, peer: type[Peer] = Peer, peers: tuple[str, ...] = PEERS, **changes: float) -> NodesOf:
     settings = {"PERIOD": PERIOD, "TIMEOUT": TIMEOUT, "HELPERS": HELPERS, **changes}
-    return lambda parts: {"n1": with_settings(parts[part], **settings), **dict.fromkeys(PEERS, peer)}
+    return lambda parts: {"n1": with_settings(parts[part], **settings), **dict.fromkeys(peers, peer)}
 
 
 def _logged_at(example: Example, line: str) -> list[Seconds]:
@@ -59,10 +60,12 @@ def _last_heard(example: Example, peer: str) -> Seconds:
     return max((heartbeat.at for heartbeat in example.sent(Heartbeat, sender=peer)), default=0.0)
 
 
-def _expect_suspicion(example: Example, peer: str, shortest: Seconds = TIMEOUT, longest: Seconds = TIMEOUT) -> None:
+def _expect_suspicion(
+    example: Example, peer: str, shortest: Seconds = TIMEOUT, longest: Seconds = TIMEOUT, *, setting: Seconds = TIMEOUT
+) -> None:
     """Wait until n1 suspects a silent peer. The timeout must be in this range, and n1 may be two rounds late."""
     heard, deadline = _last_heard(example, peer), longest + 2 * PERIOD
-    example.note(f"{peer} is silent from {heard:.1f} s on. PERIOD is {PERIOD:g} s, and TIMEOUT is {TIMEOUT:g} s.")
+    example.note(f"{peer} is silent from {heard:.1f} s on. PERIOD is {PERIOD:g} s, and TIMEOUT is {setting:g} s.")
     while not _is_suspected(example, peer) and example.world.now < heard + deadline + SLACK:
         example.world.wait(PERIOD)
     _expect_verdict(example, peer, suspected=True, when=f"After {deadline:.1f} s of silence")
@@ -72,9 +75,11 @@ def _expect_suspicion(example: Example, peer: str, shortest: Seconds = TIMEOUT, 
     example.require(shortest - SLACK <= suspected_at - heard <= deadline + SLACK, message)
 
 
-def _revive(example: Example, peer: str) -> None:
+def _revive_briefly(example: Example, peer: str) -> None:
     example.world.restart(peer)
-    example.note(f"{peer} restarts at {example.world.now:.1f} s, and sends heartbeats again.")
+    example.note(f"{peer} restarts at {example.world.now:.1f} s, and sends a heartbeat.")
+    example.world.wait(ROUND_TRIP)
+    example.crash(peer)  # A second heartbeat would hide a mistake in the handling of the first.
     example.world.wait(2 * PERIOD + SLACK)
     _expect_verdict(example, peer, suspected=False, when="Two rounds later")
 
@@ -103,9 +108,10 @@ def suspects_silent_peer(example: Example) -> None:
 
     In `start`, set a `Silence` timer of `self.TIMEOUT` seconds for each peer. When one fires, call `self.suspect`.
     """
-    example.begin(_among("FixedDetector"))
-    for peer in PEERS:
-        _expect_suspicion(example, peer)
+    for timeout in (TIMEOUT, 2 * TIMEOUT):
+        example.begin(_among("FixedDetector", TIMEOUT=timeout))
+        for peer in PEERS:
+            _expect_suspicion(example, peer, timeout, timeout, setting=timeout)
 
 
 @FIXED_LADDER.step
@@ -115,10 +121,12 @@ def measures_from_heartbeat(example: Example) -> None:
     Whenever a `Heartbeat` arrives, set its sender's `Silence` timer again, which replaces the pending one.
     The timer then fires only after a full silence, so its handler needs no condition.
     """
+    timeout = 1.5 * TIMEOUT
+    example.begin(_among("FixedDetector", BeatingPeer, TIMEOUT=timeout))
     example.note("Every peer sends n1 a heartbeat in each round.")
     example.wait(6.5 * PERIOD)
     example.crash("n2")
-    _expect_suspicion(example, "n2")
+    _expect_suspicion(example, "n2", timeout, timeout, setting=timeout)
     example.require(not _logged_at(example, SUSPECTS + "n3"), "n1 also suspected n3, whose heartbeats all arrived.")
 
 
@@ -131,7 +139,7 @@ def trusts_again(example: Example) -> None:
     example.wait(PERIOD / 2)
     example.crash("n2")
     _expect_suspicion(example, "n2")
-    _revive(example, "n2")
+    _revive_briefly(example, "n2")
 
 
 # Task 2
@@ -158,11 +166,11 @@ def waits_longer(example: Example) -> None:
     """
     example.wait(PERIOD / 2)
     longest_silence = PERIOD
+    example.crash("n2")
     for false_suspicions in range(3):
-        example.crash("n2")
         _expect_suspicion(example, "n2", TIMEOUT * 1.5**false_suspicions, TIMEOUT + 3 * longest_silence)
         longest_silence = max(longest_silence, example.world.now - _last_heard(example, "n2"))
-        _revive(example, "n2")
+        _revive_briefly(example, "n2")
 
 
 @ADAPTIVE_LADDER.step
@@ -216,6 +224,15 @@ def _end_round(example: Example, probe: Sent[Ping], *, suspected: bool) -> None:
     _expect_verdict(example, probe.receiver, suspected=suspected, when=when)
 
 
+def _suspect_all(example: Example) -> None:
+    example.note("No peer answers.")
+    for index in range(PROBE_ROUNDS):
+        _end_round(example, _probe(example, index), suspected=True)
+    for peer in PEERS:
+        is_pinged = any(probe.receiver == peer for probe in _probes(example))
+        example.require(is_pinged, f"n1 did not ping {peer} in {PROBE_ROUNDS} rounds.")
+
+
 def _expect_sent(example: Example, kind: type[Ping | Ack], receiver: str, origin: str, number: int) -> None:
     messages = [each.message for each in example.sent(kind, sender="n1", receiver=receiver)]
     message = f"n1 should have sent {receiver} its {kind.__name__} with the origin {origin!r} and the number {number}."
@@ -251,12 +268,18 @@ def probes_in_turn(example: Example) -> None:
     Begin each round by calling `self.conclude` for the previous probe, if any, as unanswered, and write that method.
     Then probe the next peer with a new number, and set `Round` again.
     """
-    example.note("No peer answers.")
-    for index in range(PROBE_ROUNDS):
-        _end_round(example, _probe(example, index), suspected=True)
-    for peer in PEERS:
-        is_pinged = any(probe.receiver == peer for probe in _probes(example))
-        example.require(is_pinged, f"n1 did not ping {peer} in {PROBE_ROUNDS} rounds.")
+    _suspect_all(example)
+    # With few peers, random targets could look as if they took turns.
+    example.begin(_among("Prober", peers=MANY_PEERS))
+    rounds = 2 * (1 + len(MANY_PEERS))
+    example.note(f"n1 has {len(MANY_PEERS)} peers, and none of them answers.")
+    for _ in range(3):
+        began = example.mark()
+        example.wait(rounds * (PERIOD + SLACK))
+        for peer in MANY_PEERS:
+            example.require(
+                example.sent(Ping, receiver=peer, after=began), f"n1 did not ping {peer} in {rounds} rounds."
+            )
 
 
 @PROBER_LADDER.step
@@ -266,7 +289,7 @@ def trusts_answering_target(example: Example) -> None:
     Record that the probe has been answered if an `Ack` has your own name as its origin and the current probe's number.
     Pass that fact to `conclude`, and forget it for the next probe.
     """
-    probes_in_turn(example)
+    _suspect_all(example)
     probe = _probe(example, PROBE_ROUNDS)
     example.send(probe.receiver, "n1", Ack("n1", probe.message.number, {}))
     _end_round(example, probe, suspected=False)
@@ -283,10 +306,16 @@ def asks_helpers(example: Example) -> None:
     Set `AckTimeout` for a third of a round in each probe. If it fires before an answer, send a `PingRequest` to
     `self.HELPERS` peers other than the target, suspected or not, or to all of them if there are fewer.
     """
-    for wanted in (HELPERS, len(PEERS)):
+    for wanted in (HELPERS, len(PEERS), 1):
         example.begin(_among("Prober", HELPERS=wanted))
         for index in range(2):  # In the second probe, the first target is suspected.
             _expect_helpers(example, _probe(example, index), wanted)
+    example.begin()
+    probe = _probe(example, 0)
+    example.send(probe.receiver, "n1", Ack("n1", probe.message.number, {}))
+    example.wait(PERIOD / 2)
+    for request in example.sent(PingRequest, sender="n1"):
+        example.fail(f"n1 sent {request.message} to {request.receiver}, although that probe had been answered.")
 
 
 def _expect_helpers(example: Example, probe: Sent[Ping], wanted: int) -> None:
@@ -299,10 +328,12 @@ def _expect_helpers(example: Example, probe: Sent[Ping], wanted: int) -> None:
         if fields == expected and abs(request.at - due) <= SLACK:
             helpers.add(request.receiver)
     others = [peer for peer in PEERS if peer != probe.receiver]
-    message = f"At {due:.2f} s, n1 should have sent {expected} to {' and '.join(others)}. HELPERS was {wanted}."
+    count = min(wanted, len(others))
+    receivers = " and ".join(others) if count == len(others) else f"either {' or '.join(others)}"
+    message = f"At {due:.2f} s, n1 should have sent {expected} to {receivers}. HELPERS was {wanted}."
     if suspected := [peer for peer in others if peer not in helpers and _is_suspected(example, peer)]:
         message += f" It left out {suspected[0]}, which it suspected."
-    example.require(helpers == set(others), message)
+    example.require(len(helpers) == count and helpers <= set(others), message)
 
 
 @PROBER_LADDER.step
@@ -451,9 +482,11 @@ def spreads_failed_probe(example: Example) -> None:
     """
     example.note("No peer answers.")
     probe = _probe(example, 0)
+    other = _bystander(probe)
+    example.send(other, "n1", Ping(other, 1, INITIAL | {probe.receiver: (2, False)}))
     _end_round(example, probe, suspected=True)
     _probe(example, 1)  # This Ping may have left just before n1 concluded the first probe.
-    _expect_entry(example, _probe(example, 2).message.news, probe.receiver, (0, True))
+    _expect_entry(example, _probe(example, 2).message.news, probe.receiver, (2, True))
     example.begin()
     probe = _probe(example, 0)
     target, other = probe.receiver, _bystander(probe)
