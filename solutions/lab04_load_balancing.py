@@ -505,7 +505,6 @@ check("lab04", Retrying, seed=seed, size=size)
 #
 # In this task, the balancer may crash and restart. It may forget its unanswered requests, but minimal disruption must
 # hold across the restart. Use `stable_hash`, because Python's `hash` of a string changes when the interpreter restarts.
-# (The last step detects that bug, but the graded checks do not.)
 # </details>
 
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from hashlib import sha256
+from typing import Any
 
+from ds101.labs.hash_seeds import RESEEDS_HASH, reseed_at_each_start
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node
 
@@ -77,6 +79,12 @@ class Frontend(Node):
     MAX_BACKOFF = 1.0  # The longest wait before any retry, in seconds.
     MAX_TOKENS = 50  # The capacity of the retry budget.
     RETRY_COST = 10  # The tokens that a retry costs. Each request earns one.
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        # This belongs to the checks. Their settings reach the grader's sandboxes, but their subclasses do not.
+        if vars(cls).get(RESEEDS_HASH):
+            reseed_at_each_start(cls)
 
 
 def stable_hash(text: str) -> int:

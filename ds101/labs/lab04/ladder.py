@@ -1,4 +1,4 @@
-"""The ungraded steps of each task. The backends answer pings but are very slow, so the steps send their results."""
+"""The steps of each task. The backends answer pings but are very slow, so the steps send their results."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Iterable
 from itertools import pairwise
 
-from ds101.explorer.hash_perturbation import perturbed_hashes
 from ds101.labs.lab04.analysis import DEAD_PERIODS, EPSILON, MAX_PING_GAP, MIN_PING_GAP
 from ds101.labs.lab04.given import Failed, Forward, Ping, Pong, Request, Response, Result
 from ds101.labs.lab04.harness import BALANCER, behind
@@ -16,7 +15,7 @@ from ds101.text import counted, join_names
 
 BACKENDS = ("n2", "n3", "n4")
 MANY_BACKENDS = tuple(f"n{number}" for number in range(2, 10))
-PERIOD, TIMEOUT, BACKOFF, MAX_BACKOFF, MAX_ATTEMPTS = 0.4, 1.0, 0.25, 0.75, 4
+PERIOD, TIMEOUT, BACKOFF, MAX_BACKOFF, MAX_ATTEMPTS = 0.4, 1.2, 0.25, 1.0, 5
 SLACK = 0.05  # seconds
 NEVER = 1000.0  # A service time, in seconds, that outlasts every step.
 SETTINGS = {
@@ -92,6 +91,14 @@ def _fail_all(example: Example, backends: tuple[str, ...]) -> None:
     for attempt in _submit(example, 1):
         example.fail(f"n1 sent a Forward to {attempt.receiver}, which was dead. It should have replied {Failed()}.")
     _expect_replies(example, 1, Failed())
+
+
+def _avoid_absent_backend(example: Example) -> None:
+    """Begin again with a backend that never answers, and send requests that must go to the others."""
+    example.begin()
+    _await_death(example, "n2")
+    for number in (1, 2, 3):
+        example.require(_request(example, number).receiver != "n2", "n1 sent a Forward to n2, which was dead.")
 
 
 # Task 1
@@ -196,6 +203,7 @@ def avoids_dead_backends(example: Example) -> None:
     at once.
     """
     _fail_all(example, BACKENDS)
+    _avoid_absent_backend(example)
 
 
 @BALANCER_LADDER.step
@@ -207,7 +215,10 @@ def uses_recovered_backend(example: Example) -> None:
     _fail_all(example, BACKENDS)
     example.restart("n3")
     restarted = example.mark()
-    _await_pongs(example)
+    deadline = example.world.now + MAX_PING_GAP * PERIOD + SLACK
+    while not example.sent(Pong, after=restarted) and example.world.now < deadline:
+        example.world.wait(SLACK)
+    example.world.wait(ROUND_TRIP)
     example.require(example.sent(Ping, receiver="n3", after=restarted), "n1 sent no Ping to n3 after its restart.")
     example.note(f"n3 → n1: {Pong()}")
     for number in (2, 3, 4):
@@ -252,6 +263,7 @@ def chooses_lowest_load(example: Example) -> None:
     _add_load(example, outstanding, (1, 2, 3))
     _finish(example, outstanding.pop())
     _add_load(example, outstanding, (4,))
+    _avoid_absent_backend(example)
 
 
 @LEAST_LOADED_LADDER.step
@@ -367,6 +379,9 @@ def backs_off(example: Example) -> None:
         is_in_range = limit / 2 - EPSILON <= min(waits) and max(waits) <= limit + EPSILON
         example.require(is_in_range, f"Each of these waits should have been between {limit / 2:g} and {limit:g} s.")
         example.require(max(waits) - min(waits) > EPSILON, "These waits are all equal, but they should be random.")
+        at_an_end = sum(min(limit - wait, wait - limit / 2) < EPSILON for wait in waits)
+        message = f"{at_an_end} of these waits are exactly at an end of their range, but they should be spread over it."
+        example.require(at_an_end <= len(waits) / 2, message)
 
 
 @RETRYING_LADDER.step
@@ -395,7 +410,7 @@ def keeps_budget(example: Example) -> None:
 
 # Task 4
 
-STICKY_LADDER = Ladder("Sticky", nodes=_nodes("Sticky"))
+STICKY_LADDER = Ladder("Sticky", nodes=_nodes("Sticky", RESEEDS_HASH=True))
 KEYS = [f"page {number}" for number in range(40)]
 
 
@@ -459,8 +474,8 @@ def survives_restart(example: Example) -> None:
     """
     _await_pongs(example)
     owners = _owners(example, KEYS, first_id=100)
-    with perturbed_hashes(True):
-        example.restart(BALANCER)
-        example.note("As in a new process, Python's hash() now returns different values.")
-        _await_pongs(example)
-        _expect_same_owners(example, owners, _owners(example, KEYS, first_id=200))
+    example.require(len(set(owners.values())) > 1, "The keys should have been spread over the backends.")
+    example.restart(BALANCER)
+    example.note("As in a new process, Python's hash() now returns different values.")
+    _await_pongs(example)
+    _expect_same_owners(example, owners, _owners(example, KEYS[::-1], first_id=200))

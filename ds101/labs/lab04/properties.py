@@ -18,8 +18,11 @@ from ds101.labs.lab04.stages import (
     GROWTH,
     LEAST_LOADED_STAGES,
     LOST_PINGS,
+    MASS_OUTAGES,
+    NEW_INTERPRETER,
     RETRYING_STAGES,
     SHORT_OUTAGES,
+    SHRINKAGE,
     SLOW_BACKEND,
     STICKY_STAGES,
     STORM,
@@ -34,7 +37,7 @@ from ds101.trials.fault_timeline import Span
 
 # Task 1: every request gets one reply, and the healthy backends take turns.
 
-HEALTH_STAGES = (LOST_PINGS, FLOODS["Balancer"], *BALANCER_STAGES)
+HEALTH_STAGES = (LOST_PINGS, FLOODS["Balancer"], *BALANCER_STAGES[:-1], MASS_OUTAGES, BALANCER_STAGES[-1])
 NO_RESPONSE = "No client received a Response."
 
 TAKE_TURNS = Requirement(
@@ -295,7 +298,8 @@ MIN_SHARE, MAX_SHARE = 1 / 3, 2  # Multiples of the fair share.
 STABLE_CHOICE = Requirement(
     "A key that goes to one backend while another is healthy never goes to the second while the first is healthy.",
     "Does your choice depend on anything but the key and the names of the healthy backends, such as their number, "
-    "their order, a cache or a random value? Does your ring have so few positions that two points can collide?",
+    "their order, a cache, a random value or Python's `hash`? Does your ring have so few positions that two points "
+    "can collide?",
 )
 FAIR_SHARE = Requirement(
     "Each healthy backend gets between a third of its fair share of the keys and twice that share.",
@@ -315,7 +319,7 @@ FEW_KEYS_MOVE = Requirement(
     title="minimal disruption",
     hint="Does your choice depend on anything but the key and the names of the healthy backends, such as their number?",
     needs=("Sticky",),
-    stages=(*STICKY_STAGES[:-1], GROWTH, FLOODS["Sticky"], STICKY_STAGES[-1]),
+    stages=(*STICKY_STAGES[:-1], GROWTH, FLOODS["Sticky"], NEW_INTERPRETER, SHRINKAGE, STICKY_STAGES[-1]),
     liveness=True,
     trace_filter=without_health_checks,
 )

@@ -9,6 +9,7 @@ from random import Random
 from typing import Any
 
 from ds101.history import Call
+from ds101.labs.hash_seeds import RESEEDS_HASH
 from ds101.labs.lab04.given import Request
 from ds101.labs.lab04.harness import BALANCER
 from ds101.trials import System, Trial
@@ -390,3 +391,57 @@ def growing_cluster(random: Random, size: int) -> Iterator[Trial]:
         before = stream(keys, rate=500, begin=2.5)
         after = stream(keys, rate=500, begin=JOIN_AT + 0.7, first_id=KEY_COUNT + 1)
         yield with_faults(_steady_trial(random, before | after, settings), crashes)
+
+
+# Trials in which many backends fail together, or the balancer restarts in a new interpreter.
+
+
+def mass_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which at least half of eight backends fail at once, and again just after they have recovered."""
+    backends = node_names(9)[1:]
+    for index in range(6 * size):
+        period = random.choice((0.05, 0.1))
+        settings = {"PERIOD": period, "TIMEOUT": period, "service": (period / 50,) * len(backends)}
+        workload = stream(["home"], rate=1, begin=1.9 * period)
+        outages = []
+        begin = random.uniform(2, 3) * period
+        for failing in (len(backends) - index % 2, random.randint(4, 8)):
+            end = begin + 7 * period
+            verb = random.choice(("crash", "pause"))
+            for node in random.sample(backends, failing):
+                outages.append(list(begin_and_end(round(begin, 4), round(end, 4), verb, node)))
+            # Earlier requests would give a balancer that updates its list for each request time to catch up.
+            first_at = begin + (5.05 if index % 4 < 2 else 4.2) * period
+            workload |= stream(["home"] * 12, rate=6 / period, begin=first_at, first_id=len(workload) + 1)
+            begin = end + random.uniform(1, 2) * period
+        yield with_faults(_steady_trial(random, workload, settings), outages)
+
+
+def shrinking_cluster(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that request many keys from eight, six and four backends, to find the few that move needlessly.
+
+    The first backends fail, because their points displace the others in a ring that resolves collisions by probing.
+    """
+    settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
+    failures = {"n2": 0.8, "n3": 0.8, "n4": 3.0, "n5": 3.0}
+    crashes = [list(begin_and_end(at, 5.2, "crash", node)) for node, at in failures.items()]
+    for _ in range(8 * size):  # One large trial would be too slow to shrink.
+        keys = [f"user{number}" for number in random.sample(range(10**6), 64)]
+        workload: dict[str, list[Call]] = {}
+        for begin in (0.65, 2.85, 5.05):
+            workload |= stream(keys, rate=800, begin=begin, first_id=len(workload) + 1)
+        yield with_faults(_steady_trial(random, workload, settings), crashes)
+
+
+def new_interpreter(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that request the same keys before and after a restart, during which a backend may be down."""
+    for index in range(3 * size):
+        backends = node_names(1 + random.randint(3, 6))[1:]
+        settings = {"PERIOD": 0.1, "TIMEOUT": 0.1, "service": (0.001,) * len(backends), RESEEDS_HASH: True}
+        keys = [f"page {number}" for number in random.sample(range(100), 12)]
+        before = stream(keys, rate=200, begin=0.2)
+        after = stream(random.sample(keys, len(keys)), rate=200, begin=1.0, first_id=len(keys) + 1)
+        faults = [list(begin_and_end(0.4, round(random.uniform(0.41, 0.5), 3), "crash", BALANCER))]
+        if index % 3:
+            faults.append(list(begin_and_end(0.4, random.choice((0.8, 1.2)), "crash", random.choice(backends))))
+        yield with_faults(_steady_trial(random, before | after, settings), faults)
