@@ -171,7 +171,7 @@ COMMON_BUGS = {
         ("LockService", "token zero", "Grant a free lock", "with token=0"),
         ("LockService", "mixed clocks", "Measure a lease", "while n1 held it"),
         ("Holder", "no lease", "Refuse a `Save`", "with token=0"),
-        ("Holder", "one client", "Relay", "for c1 to c2"),
+        ("Holder", "one client", "Relay", "for c2 to c3"),
         ("Holder", "compares tokens", "Extend the lease", "should have sent Write"),
     ],
 )
