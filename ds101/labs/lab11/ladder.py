@@ -1,9 +1,9 @@
-"""The ungraded steps of each task. The format of gossip is up to the student, so the steps act only as clients."""
+"""The steps of each task. The format of gossip is up to the student, so the steps act only as clients."""
 
 from __future__ import annotations
 
 from ds101.labs.lab11.given import Add, Count, Done, Look, Remove, Seen, Tell, Total
-from ds101.labs.lab11.scenarios import CONVERGENCE_ROUNDS, LONG_PERIOD, dissemination_rounds
+from ds101.labs.lab11.scenarios import CONVERGENCE_ROUNDS, LONG_PERIOD, MAX_MESSAGES, dissemination_rounds
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import NodesOf
 from ds101.labs.stages.student_nodes import with_settings
@@ -20,7 +20,7 @@ def _nodes(part: str, n: int = len(NODES)) -> NodesOf:
 
 def _isolate(example: Example) -> None:
     """Keep all gossip from arriving, so that a step works while the merge does not suit the state yet."""
-    example.partition(*([node] for node in NODES))
+    example.partition(*([node] for node in example.world.nodes))
 
 
 def _gossip(example: Example, rounds: int = CONVERGENCE_ROUNDS) -> None:
@@ -95,13 +95,19 @@ def gossips(example: Example) -> None:
     Set a `Round` timer for `self.PERIOD` seconds in `start`. When it fires, send your state in a `Gossip` to one random
     peer, and set the timer again.
     """
+    nodes = set(example.begin(_nodes("Rumor", 4)).nodes)  # With three nodes, a broadcast would be within the limit.
     _isolate(example)
     _update_if_written(example, Tell("fire"))
     _gossip(example, 3)
     began = example.world.now
     _gossip(example)
-    is_gossiping = any(each.receiver in set(NODES) - {each.sender} for each in example.sent(Message, since=began))
-    example.require(is_gossiping, f"No node sent a message to a peer in the last {CONVERGENCE_ROUNDS} rounds.")
+    sent = sum(each.receiver in nodes - {each.sender} for each in example.sent(Message, since=began))
+    example.require(sent, f"No node sent a message to a peer in the last {CONVERGENCE_ROUNDS} rounds.")
+    per_node = sent / len(nodes)
+    example.require(
+        per_node <= MAX_MESSAGES * (CONVERGENCE_ROUNDS + 2),  # This allows for a partial round at each end.
+        f"The nodes averaged {per_node / CONVERGENCE_ROUNDS:.1f} messages per round, but the limit is {MAX_MESSAGES}.",
+    )
 
 
 @RUMOR_LADDER.step
@@ -110,13 +116,13 @@ def spreads_news(example: Example) -> None:
 
     When a `Gossip` arrives, add its items to your own, so that your next rounds pass them on.
     """
-    nodes, rounds = node_names(6), dissemination_rounds(6)
-    example.begin(_nodes("Rumor", len(nodes))).link(ANY_NODE, ANY_NODE, loss=0.33)
-    example.note(f"There are {len(nodes)} nodes, and a third of the messages between them are lost.")
-    _update(example, "n1", Tell("fire"))
-    _update(example, "n4", Tell("flood"))
-    _gossip(example, rounds)
-    _expect_items(example, ["fire", "flood"], *nodes)
+    for n in (6, 16):  # In the small cluster, a node can reach all the others in time without their help.
+        example.begin(_nodes("Rumor", n)).link(ANY_NODE, ANY_NODE, loss=0.33)
+        example.note(f"There are {n} nodes, and a third of the messages between them are lost.")
+        _update(example, "n1", Tell("fire"))
+        _update(example, "n4", Tell("flood"))
+        _gossip(example, dissemination_rounds(n))
+        _expect_items(example, ["fire", "flood"], *node_names(n))
 
 
 # Task 2
@@ -188,6 +194,11 @@ def keeps_counts(example: Example) -> None:
     _update(example, "n1", Count(5))
     _gossip(example, 3)
     _expect_total(example, 105, "n1")
+    _update(example, "n1", Count(-7))
+    for _ in range(2):  # The second restart shows whether the first one has left the storage intact.
+        example.restart("n1")
+        _gossip(example, 3)
+        _expect_total(example, 98, "n1")
 
 
 # Task 3
@@ -283,5 +294,8 @@ def keeps_basket(example: Example) -> None:
     _update(example, "n1", Add("milk"), Add("bread"))
     kept = ["bread"] if _update_if_written(example, Remove("milk")) else ["bread", "milk"]
     example.restart("n1")
-    _update(example, "n1", Add("tea"))
-    _expect_items(example, [*kept, "tea"], "n1")
+    _expect_items(example, kept, "n1")
+    _update(example, "n1", Add("milk"), Add("tea"))  # A reused tag meets the old tombstone, or replaces the bread.
+    _expect_items(example, ["bread", "milk", "tea"], "n1")
+    example.restart("n1")
+    _expect_items(example, ["bread", "milk", "tea"], "n1")

@@ -35,6 +35,7 @@ from ds101.world.faults import ANY_NODE
 SHORT_PERIOD = 0.05  # seconds
 LONG_PERIOD = 0.4  # seconds
 CONVERGENCE_ROUNDS = 30
+MAX_MESSAGES = 2  # The average number of messages that a node may send per round.
 AUDITOR = "late"  # The client that reads every node at the end. Earlier replay lines contain this name.
 CLIENT_TIMEOUT = 0.5  # seconds
 CONSTANT_LOSS = FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", 0.33)))
@@ -204,15 +205,37 @@ def backlog(task: Task, updates: Updates, random: Random) -> System:
 
 def long_partition(task: Task, updates: Updates, random: Random) -> System:
     """Two nodes that cannot deliver their last updates for hundreds of rounds. Some of these may be removals."""
-    before = {node: updates(random, FEW_UPDATES) for node in ("n1", "n2")}
-    during = {node: [*_removals(before[node][:1]), *updates(random, 1)] for node in before}
-    return _partitioned(task(random, 2), [before, during], seconds=MANY_ROUNDS * LONG_PERIOD)
+    batches = _two_batches(random, updates, ("n1", "n2"))
+    return _partitioned(task(random, 2), batches, seconds=MANY_ROUNDS * LONG_PERIOD)
 
 
 def many_writers(task: Task, updates: Updates, n: int, random: Random) -> System:
     """A cluster in which every node receives an update."""
     system = task(random, n)
     return _scripted(system, [{node: updates(random, 1) for node in system.names}])
+
+
+def split_in_half(task: Task, updates: Updates, random: Random) -> System:
+    """Four nodes in two pairs. Each still hears from a peer, so it may give up on the other pair permanently."""
+    nodes = random.sample(node_names(4), 4)
+    system = _scripted(task(random, len(nodes)), _two_batches(random, updates, nodes))
+    end = round(PHASE + random.uniform(70, 110) * LONG_PERIOD, 6)
+    partition = begin_and_end(PHASE, end, "partition", sorted(nodes[:2]), sorted(nodes[2:]))
+    return replace(system, fixed_faults=list(partition))
+
+
+def idle_after_restart(task: Task, updates: Updates, random: Random) -> System:
+    """Nodes that all restart, once or twice, before their last updates have spread. No later update prompts them."""
+    nodes = node_names(random.choice((2, 3)))
+    writers = random.sample(nodes, random.randint(1, len(nodes)))
+    system = _scripted(task(random, len(nodes)), _two_batches(random, updates, writers))
+    faults = list(begin_and_end(PHASE, 3 * PHASE, "partition", *([node] for node in nodes)))
+    for node in nodes:
+        at = random.uniform(1.1, 1.5) * PHASE
+        for _ in range(random.randint(1, 2)):
+            faults += begin_and_end(round(at, 6), round(at + LONG_PERIOD, 6), "crash", node, number=len(faults))
+            at += random.uniform(1.1, 2.5) * LONG_PERIOD
+    return replace(system, fixed_faults=faults)
 
 
 def long_count_history(task: Task, random: Random) -> System:
@@ -238,6 +261,13 @@ def _long_history(task: Task, random: Random, *requests: Sequence[Message]) -> S
     restart = begin_and_end(round(1.1 * PHASE, 6), round(1.2 * PHASE, 6), "crash", node, number=2)
     stale = STALE_MESSAGES_WITHOUT_LOSS.draw(random, system.names, Window(3 * PHASE, 5 * PHASE, LONG_PERIOD))
     return replace(system, fixed_faults=[*system.fixed_faults, *restart, *(replace(step, fault=3) for step in stale)])
+
+
+def _two_batches(random: Random, updates: Updates, nodes: Sequence[str]) -> list[Batch]:
+    """Draw a few updates for each node, and then one more. In a basket, the second batch also has removals."""
+    first = {node: updates(random, FEW_UPDATES) for node in nodes}
+    second = {node: [*_removals(first[node][:1]), *updates(random, 1)] for node in nodes}
+    return [first, second]
 
 
 def _partitioned(system: System, batches: Sequence[Batch], seconds: float) -> System:
