@@ -157,7 +157,7 @@ def worker_names(count: int) -> list[str]:
     return [f"n{number}" for number in range(2, count + 2)]
 
 
-def _task_in(done: Done) -> Task:
+def task_in(done: Done) -> Task:
     """Return the task that a worker reported, without any fields that a student's subclass adds."""
     return Task(done.task.kind, done.task.number)
 
@@ -219,7 +219,7 @@ class ScriptedCoordinator(Member):
 
     @on(Done)
     def record(self, done: Done, worker: str) -> None:
-        finished = _task_in(done)
+        finished = task_in(done)
         self.cancel_timer(ScriptedRetry(worker, finished))
         self.unfinished_maps = [task for task in self.unfinished_maps if task != finished]
         while self.postponed and not self.unfinished_maps:
@@ -250,7 +250,7 @@ class RoundRobinCoordinator(Member):
 
     @on(Done)
     def record(self, done: Done, _: str) -> None:
-        self.done.append(_task_in(done))
+        self.done.append(task_in(done))
 
     @on(Wait)
     def wait(self, _: Wait, client: str) -> None:

@@ -1,4 +1,4 @@
-"""The ungraded steps of each task."""
+"""The steps of each task."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from ds101.labs.lab07.given import (
     COORDINATOR,
     COUNT,
     FILES,
+    JOBS,
     Append,
     Done,
     Finished,
@@ -20,7 +21,7 @@ from ds101.labs.lab07.given import (
     Wait,
     group,
 )
-from ds101.labs.lab07.harness import ConcurrentWorker, Partitioner, SequentialWorker, Where, deploy, keys_of
+from ds101.labs.lab07.harness import ConcurrentWorker, Partitioner, SequentialWorker, Where, deploy, keys_of, task_in
 from ds101.labs.ladders import Example, Ladder, Peer
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
@@ -39,21 +40,26 @@ def _partitioners(part_of: Callable[[str, int], int]) -> dict[str, type[Node]]:
     return dict.fromkeys(("n1", "n2"), with_settings(Partitioner, PART_OF=staticmethod(part_of)))
 
 
+def _expect_spread(example: Example, parts: int) -> None:
+    unused = set(range(parts))
+    for key in ("the", "cat", *KEYS):
+        del example.lines[2:]  # Keep the two readable keys.
+        part = example.evaluate(f"part_of({reprlib.repr(key)}, {parts})", example.parts["part_of"], key, parts)
+        is_valid = type(part) is int and 0 <= part < parts
+        example.require(is_valid, f"The result should have been an integer from 0 to {parts - 1}, but it is {part!r}.")
+        unused.discard(part)
+    if unused:
+        example.fail(f"None of {len(KEYS)} different keys was assigned to partition {min(unused)}.")
+
+
 @PARTITION_LADDER.step
 def spreads(example: Example) -> None:
     """Spread the keys over the partitions.
 
     Turn the key into an integer, and reduce that to the range from 0 to `parts - 1`.
     """
-    unused = set(range(PARTS))
-    for key in ("the", "cat", *KEYS):
-        del example.lines[2:]  # Keep the two readable keys.
-        part = example.evaluate(f"part_of({reprlib.repr(key)}, {PARTS})", example.parts["part_of"], key, PARTS)
-        is_valid = type(part) is int and 0 <= part < PARTS
-        example.require(is_valid, f"The result should have been an integer from 0 to {PARTS - 1}, but it is {part!r}.")
-        unused.discard(part)
-    if unused:
-        example.fail(f"None of {len(KEYS)} different keys was assigned to partition {min(unused)}.")
+    _expect_spread(example, PARTS)
+    _expect_spread(example, PARTS - 1)
 
 
 @PARTITION_LADDER.step
@@ -74,8 +80,7 @@ def agrees(example: Example) -> None:
 
 # Task 2
 
-SPLITS = ([("page 1", "the cat saw the dog")], [("page 2", "dog")])
-MAP_OUTPUTS = [f"map-{split}-{part}" for split in (0, 1) for part in (0, 1)]
+SPLITS = ([("page 1", "the cat saw"), ("page 2", "the dog")], [("page 3", "dog")])
 FIRST_MAP = Task("map", 0)
 
 WORKER_LADDER = Ladder("Worker", nodes=lambda parts: deploy(Peer, 2 * [parts["Worker"]], splits=SPLITS))
@@ -93,10 +98,16 @@ def _emitted(split: int) -> list[Pair]:
     return [new for pair in SPLITS[split] for new in COUNT.map(*pair)]
 
 
+def _disk(example: Example) -> dict[str, list[Pair]]:
+    return dict(example.world.state(FILES)["disk"].files)
+
+
 def _expect_output(example: Example, files: Sequence[str], expected: Sequence[Pair]) -> None:
-    """End the step unless these files exist and together hold these pairs."""
-    disk: dict[str, list[Pair]] = example.world.state(FILES)["disk"].files
+    """End the step unless these files appeared atomically and together hold these pairs."""
+    disk = _disk(example)
     for file in files:
+        is_atomic = _written_files(example, "n2").count(file) <= 1
+        example.require(is_atomic, f"n2 appended directly to {file}, so a reader could have seen half of it.")
         example.require(file in disk, f"The file {file} should have been created by a Rename, even if it is empty.")
         example.note(f"{file} holds {disk[file]}.")
     actual = [pair for file in files for pair in disk[file]]
@@ -140,14 +151,23 @@ def renames(example: Example) -> None:
     """Give the files their final names.
 
     After the last `Append`, send a `Rename` from your temporary names to those in `self.outputs(task)`. Include the
-    files that are empty.
+    files that are empty. A file's position in that list is its partition.
     """
     for split in (0, 1):
         _assign(example, Task("map", split))
-        for file in MAP_OUTPUTS:
-            is_atomic = _written_files(example, "n2").count(file) <= 1
-            example.require(is_atomic, f"n2 appended directly to {file}, so a reader could have seen half of it.")
         _expect_map_output(example, split)
+
+    # Only the final names reveal which partition a pair was written to.
+    pairs = [(key, "1") for key in KEYS]
+    example.begin(lambda parts: deploy(Peer, [parts["Worker"]], JOBS["collect"], [pairs, pairs[1:]]))
+    example.note(f"Two splits share {len(pairs) - 1} keys, and this job's map returns each pair unchanged.")
+    for split in (0, 1):
+        example.send(COORDINATOR, "n2", Task("map", split), wait=4 * TASK_TIMEOUT)
+    disk = _disk(example)
+    for file, other in (("map-0-0", "map-1-1"), ("map-0-1", "map-1-0")):
+        example.require(disk.get(file), f"{file} should have received the keys of its partition, but it has none.")
+        for key, value in disk[file]:
+            example.require((key, value) not in disk.get(other, ()), f"The key {key!r} is in both {file} and {other}.")
 
 
 @WORKER_LADDER.step
@@ -156,9 +176,9 @@ def reports(example: Example) -> None:
 
     When `Renamed` arrives, send `Done` to `COORDINATOR`. Do so again if you receive the same task again.
     """
-    for _ in range(2):
-        answers = _assign(example, FIRST_MAP)
-        example.require(any(isinstance(answer, Done) for answer in answers), f"n2 should have sent {Done(FIRST_MAP)}.")
+    for task in (FIRST_MAP, Task("map", 1), FIRST_MAP):
+        reported = [task_in(answer) for answer in _assign(example, task) if isinstance(answer, Done)]
+        example.require(task in reported, f"n2 should have sent {Done(task)}.")
     done, renamed = example.sent(Done)[0], example.sent(Renamed)
     example.require(renamed and renamed[0].at <= done.at, "n2 sent Done before its files had been renamed.")
 
@@ -170,13 +190,17 @@ def reduces(example: Example) -> None:
     Call `self.JOB.reduce` once for each key of `group(pairs)`. Write and rename the single output file as for a map
     task.
     """
-    example.begin(lambda parts: deploy(Peer, [parts["Worker"]], splits=SPLITS, parts=1))
-    for split in (0, 1):
-        for key, value in _emitted(split):
+    job = JOBS["index"]
+    splits = ([("page 9", "the cat saw the dog")], [("page 10", "dog")])
+    example.begin(lambda parts: deploy(Peer, [parts["Worker"]], job, splits, parts=1))
+    for split, (page,) in enumerate(splits):
+        emitted = list(job.map(*page))
+        for key, value in emitted:
             example.send(COORDINATOR, FILES, Append(f"map-{split}-0", key, value))
-        example.lines[split:] = [f"map-{split}-0 holds {_emitted(split)}."]
+        example.lines[split:] = [f"map-{split}-0 holds {emitted}."]
+    example.note("This job's reduce joins the values of a key, in their original order.")
     _assign(example, Task("reduce", 0))
-    _expect_output(example, ["out-0"], list(COUNT.run(SPLITS).items()))
+    _expect_output(example, ["out-0"], list(job.run(splits).items()))
 
 
 @WORKER_LADDER.step
@@ -227,6 +251,11 @@ def _begin_job(
     return tasks, 2 * TASK_TIMEOUT * (len(tasks) + len(workers))
 
 
+def _duplicate_reports(example: Example) -> None:
+    example.note("Every Done from n2 arrives twice.")
+    example.world.link("n2", COORDINATOR, duplicate=1.0, one_way=True)
+
+
 def _run_tasks(example: Example, tasks: Sequence[Task], deadline: Seconds) -> dict[Task, Seconds]:
     """Run until these tasks are done or the deadline has passed, and return when each task was first reported."""
     start = example.world.now
@@ -235,7 +264,7 @@ def _run_tasks(example: Example, tasks: Sequence[Task], deadline: Seconds) -> di
         now = example.world.now
         example.world.wait(deadline / 8)
         for done in example.sent(Done, since=now):
-            reported.setdefault(Task(done.message.task.kind, done.message.task.number), done.at)
+            reported.setdefault(task_in(done.message), done.at)
     for sent in example.sent(Message, since=start):
         if isinstance(sent.message, Task | Done):
             example.note(f"At {sent.at:.2f} s, {sent.sender} → {sent.receiver}: {sent.message}")
@@ -257,8 +286,14 @@ def assigns(example: Example) -> None:
     In `start`, make a list of the unfinished map tasks, and call `hand_out` for each worker. Write `hand_out` too,
     which sends the worker a task.
     """
-    _, deadline = _begin_job(example)
-    example.require(_run_tasks(example, [FIRST_MAP], deadline), "The coordinator should have sent a worker a map task.")
+    tasks, _ = _begin_job(example, 4 * [SequentialWorker], maps=7, parts=5)
+    _run_tasks(example, tasks, len(tasks) * SequentialWorker.TASK_TIME * TASK_TIMEOUT / 2)
+    assigned = example.sent(Task)
+    has_map = any(sent.message.kind == "map" for sent in assigned)
+    example.require(has_map, "The coordinator should have sent a worker a map task.")
+    # The required speedup is possible with three of the four workers.
+    busy = {sent.receiver for sent in assigned}
+    example.require(len(busy) >= 3, f"Only {len(busy)} of the 4 workers received a task.")
 
 
 @COORDINATOR_LADDER.step
@@ -268,6 +303,7 @@ def completes_maps(example: Example) -> None:
     When `Done` arrives, remove its task from the list if it is still there, and give the worker another one.
     """
     tasks, deadline = _begin_job(example)
+    _duplicate_reports(example)
     _complete(example, [task for task in tasks if task.kind == "map"], deadline)
 
 
@@ -278,9 +314,10 @@ def completes_reduces(example: Example) -> None:
     Once every map task is done, continue with `self.tasks("reduce")`, and give the idle workers tasks too.
     """
     tasks, deadline = _begin_job(example)
+    _duplicate_reports(example)
     _complete(example, tasks, deadline)
     first = next(sent for sent in example.sent(Task) if sent.message.kind == "reduce")
-    done = [report.message.task for report in example.sent(Done) if report.at <= first.at]
+    done = [task_in(report.message) for report in example.sent(Done) if report.at <= first.at]
     for task in tasks:
         example.require(
             task.kind == "reduce" or task in done,
@@ -319,6 +356,15 @@ def retries(example: Example) -> None:
     example.restart("n2")
     reported = _run_tasks(example, [FIRST_MAP], deadline)
     example.require(reported, f"n2, the only worker, received no task in the {deadline:g} s after its restart.")
+
+    tasks, deadline = _begin_job(example, 2 * [SequentialWorker], maps=2, parts=8)
+    example.crash("n2")
+    _run_tasks(example, tasks, 2 * TASK_TIMEOUT)
+    example.crash("n3")
+    example.wait(TASK_TIMEOUT)
+    example.restart("n2")
+    reported = _run_tasks(example, tasks[-1:], deadline)
+    example.require(reported, f"n2, the only worker left, received no task in the {deadline:g} s after its restart.")
 
 
 @COORDINATOR_LADDER.step
