@@ -87,7 +87,8 @@ sold_twice()
 # after all faults have ended. The 10 periods begin when this client submits a request or a retry to the gateway, and
 # the gateway's automatic retries do not restart them. If the view changes while the request is waiting, they begin
 # again when the view service announces the new view, which may be before your server hears of it. Requests that have
-# been waiting since an outage are not timed themselves, but they can delay the ones that are.
+# been waiting since an outage are not timed themselves, but they can delay the ones that are. A crashed
+# server may also stay down permanently. That fault counts as ended once the view service has removed the server.
 
 # %% [markdown]
 # ## The API

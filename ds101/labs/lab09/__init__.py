@@ -1,9 +1,9 @@
 """lab09, primary-backup replication: the specification, and the code that students are given.
 
 System model: one to four servers keep their data in memory. A server may pause, or crash at any moment and restart
-empty. The view service and the clients' gateway never crash, but the view service may replace a healthy server at any
-time. Messages may be lost, duplicated, reordered and delayed without bound, and the network may be partitioned in one
-or both directions. There are no Byzantine faults.
+empty or stay down. The view service and the clients' gateway never crash, but the view service may replace a healthy
+server at any time. Messages may be lost, duplicated, reordered and delayed without bound, and the network may be
+partitioned in one or both directions. There are no Byzantine faults.
 """
 
 from typing import TYPE_CHECKING

@@ -63,7 +63,7 @@ SAME_REPLY = RequirementByTask(
 KEEPS_WRITES = RequirementByTask(
     "An acknowledged write is visible to all later requests, until a put replaces it.",
     "At the moment when the primary replies, how does it know that the backup has executed this particular request? "
-    "Could a duplicate or delayed Ack mislead it?",
+    "Could a duplicate or delayed Ack mislead it? Could an old message overwrite newer state on the backup?",
     transfer_hint="Does the backup have exactly the primary's state when it calls ready()? What does a duplicate or "
     "delayed Transfer, Installed or Ack do, whether it is from this view or an earlier one?",
 )
@@ -105,7 +105,8 @@ ANSWERS_REQUESTS = RequirementByTask(
     failover_hint="If a Forward or its Ack is lost, who sends which message again? What happens to the waiting "
     "requests when the view no longer has a backup?",
     transfer_hint="If a Transfer or its Installed is lost, who sends which message again? After a view change, do "
-    "both servers agree that the transfer is finished, and on the next index?",
+    "both servers agree that the transfer is finished, and on the next index? What if the view ends during the "
+    "transfer, and the next one has no backup?",
 )
 ANSWERS_RETRIES = RequirementByTask(
     "The primary answers the retry of a request that has already been executed.",
