@@ -65,7 +65,7 @@ moving_shard()
 #
 # ### How your store is checked
 #
-# `check` first runs a task's ungraded steps, which suit any design, and then its graded checks.
+# `check` first runs a task's steps, which suit any design, and then checks its properties.
 #
 # An adversary partitions the network, crashes nodes after their storage writes, delays timers and replays old messages.
 # Other trials use random faults, also on real processes. The checks judge only what clients see, exceptions, and
@@ -98,7 +98,7 @@ from ds101.labs.lab14 import (
 # Write `Store`, a replicated key-value store that is linearizable and executes each request exactly once. It keeps
 # replying while a majority of its nodes is connected, and its state stays bounded.
 #
-# Write one step at a time, and run the check after each.
+# Run the check after each step.
 #
 # <!-- steps of Store -->
 #
@@ -814,8 +814,7 @@ check("lab14", ShardedStore, seed=seed, size=size)
 # ## Experiment: move a shard between real processes
 #
 # This cell runs your `ShardedStore` as six processes. It sells a seat, moves the seat's shard from group `a` to group
-# `b`, kills all of `a`, and tries to sell the seat again. `ask` tries each node in turn, and returns the node that
-# replied and the value.
+# `b`, kills all of `a`, and tries to sell the seat again. `ask` returns the node that replied and the value.
 #
 # **Predict.** What does the second customer get? What would happen if you killed `a` before the move?
 
@@ -830,7 +829,7 @@ with Cluster(dict.fromkeys(["a1", "a2", "a3", "b1", "b2", "b3"], ShardedStore)) 
 # %% [markdown]
 # ## Reflection: a design note
 #
-# Describe your design in about 500 words for an engineer who has to maintain it. The note is graded
+# Describe your design in about 500 words for its next maintainer. The note is graded
 # manually. Double-click *YOUR ANSWER HERE* to edit the cell.
 #
 # | Part | Points | A full answer |

@@ -1,4 +1,4 @@
-"""The ungraded steps of each task. They suit any design, because they use only clients, faults and measurements."""
+"""The steps of each task. They suit any design, because they use only clients, faults and measurements."""
 
 from __future__ import annotations
 
@@ -32,8 +32,10 @@ from ds101.trials.fault_schedule import FaultSchedule
 from ds101.units import Seconds
 
 NODES = ("n1", "n2", "n3")
+HALVES = (["n1", "n2"], ["n3", "n4"])
 GROUP_A, GROUP_B = grouped_nodes("a"), grouped_nodes("b")
 SHORT_WAIT = 2 * UNIT  # How long a client tries if it may get no Reply, or must get none.
+SHORT_DEADLINE = 5 * UNIT  # This also leaves time for an election.
 LONG_VALUE = "".join(map(str, range(500)))  # A copy of it shows in a node's size, wherever the node keeps it.
 MIN_COPY_SIZE = 300  # In bytes. This allows for compression.
 BACKOFF = 0.1  # A client's timeouts and pauses grow to this share of its wait so far.
@@ -188,6 +190,10 @@ def deduplicates(example: Example) -> None:
     example.note("A late copy of ada's first request arrives, and any response to it is ignored:")
     example.call(clients.server, first, client="ada")
     clients.expect(Get("bob", 2, "seat"), "free")
+    mismatch = CompareAndSet("bob", 3, "seat", "Ada", "Bob")
+    clients.expect(mismatch, "free")
+    clients.expect(Put("ada", 3, "seat", "Ada"), "free")
+    clients.expect(mismatch, "free")
 
 
 @STORE_LADDER.step
@@ -284,6 +290,23 @@ def takes_over(example: Example) -> None:
 
 
 @STORE_LADDER.step
+def survives_even_split(example: Example) -> None:
+    """Stay consistent when four nodes split in half.
+
+    A majority is more than half of `self.members`. At most one half may complete writes.
+    """
+    _require_majority(example)
+    example.begin(_nodes("Store", [node for half in HALVES for node in half]))
+    clients = _Clients(example)
+    clients.expect(Put("ada", 1, "seat", "free"), None)
+    example.partition(*HALVES)
+    # One half may reply, because a design that needs three nodes for an election can safely commit with two.
+    first = clients.attempt(CompareAndSet("ada", 2, "seat", "free", "Ada"), HALVES[0], SHORT_DEADLINE)
+    second = clients.attempt(CompareAndSet("bob", 1, "seat", "free", "Bob"), HALVES[1], SHORT_DEADLINE)
+    example.require(first is None or second is None, "Both halves replied, although neither knew the other's write.")
+
+
+@STORE_LADDER.step
 def survives_restart(example: Example) -> None:
     """Survive a crash of all nodes.
 
@@ -296,6 +319,13 @@ def survives_restart(example: Example) -> None:
     clients.expect(Put("bob", 1, "seat", "Bob"), "Ada")
     example.restart(*NODES)
     clients.expect(Get("ada", 2, "seat"), "Bob")
+    clients.expect(Put("bob", 1, "seat", "Bob"), "Ada")
+    example.begin()
+    clients, (first, *others) = _warm_up(example)
+    example.crash(*NODES)
+    example.restart(*others)
+    reply = clients.attempt(Get("bob", 1, "seat"), others, SHORT_DEADLINE)  # Another step requires the takeover.
+    example.require(reply is None or reply.value == "Ada", f"A node besides {first} should have stored the last write.")
 
 
 @STORE_LADDER.step
@@ -448,7 +478,6 @@ def sends_small_messages(example: Example) -> None:
 
 SHARDED_LADDER = Ladder("ShardedStore", nodes=_nodes("ShardedStore", GROUP_A + GROUP_B))
 SHARD = 0  # This is the shard of the key "seat", and group a owns it at first.
-SHORT_DEADLINE = 5 * UNIT
 
 # The classes that have missed the deadline since their first step began. Such a class is certainly not correct, so its
 # later steps can give up early. Waiting out the deadline in each of them would take seconds of real time.
@@ -483,9 +512,17 @@ def _interrupt_move(clients: _Clients) -> Move:
     """Begin to move the shard to group b while the groups cannot reach each other."""
     move = Move("admin", 1, SHARD, "b")
     clients.example.partition(list(GROUP_A), list(GROUP_B))
-    clients.attempt(move, GROUP_A, UNIT)
+    reply = clients.attempt(move, GROUP_A, UNIT)
+    clients.example.require(reply is None, "The Move got its Reply before group b could have received the shard.")
     clients.example.heal()
     return move
+
+
+def _replay_first_move(example: Example, sends: Sequence[Event]) -> None:
+    example.note("Late copies arrive of all messages that the groups exchanged during the first move.")
+    for event in sends:
+        example.world.redeliver(event.id)
+    example.wait(UNIT)
 
 
 def _without_group_a(clients: _Clients, request: Request, value: str | None) -> None:
@@ -534,7 +571,12 @@ def moves(example: Example) -> None:
     clients = _sell_seat(example)
     clients.complete(Move("admin", 1, SHARD, "b"))
     _without_group_a(clients, Put("bob", 1, "seat", "Bob"), "Ada")
+    server = clients.server
     _read_from_other_group(clients, "seat", "Bob", GROUP_A)
+    example.crash(server, *GROUP_A)
+    clients.expect(Get("bob", 2, "seat"), "Bob", GROUP_B)
+    example.begin()
+    _interrupt_move(_sell_seat(example))
 
 
 @SHARDED_LADDER.step
@@ -561,6 +603,7 @@ def finishes_move(example: Example) -> None:
     """
     clients = _sell_seat(example)
     move = _interrupt_move(clients)
+    example.restart(*GROUP_A)
     clients.expect(Get("bob", 1, "seat"), "Ada")
     clients.complete(move)
     _without_group_a(clients, Get("bob", 2, "seat"), "Ada")
@@ -581,12 +624,15 @@ def ignores_earlier_move(example: Example) -> None:
     del example.lines[-3::2]  # Without the partition and its end, the exchange is short enough to be shown in full.
     clients.complete(Move("admin", 2, SHARD, "a"))
     clients.expect(Put("bob", 2, "seat", "free"), "Bob", GROUP_A)
-    example.note("Late copies arrive of all messages that the groups exchanged during the first move.")
-    for event in old:
-        example.world.redeliver(event.id)
-    example.wait(UNIT)
+    _replay_first_move(example, old)
     _read_from_other_group(clients, "seat", "free", GROUP_B)
     clients.expect(Get("bob", 3, "seat"), "free", GROUP_A)
+    example.lines[:] = [f"Shard {SHARD} has moved to group b and back. Its key 'seat' has the value 'free'."]
+    example.partition(list(GROUP_A), list(GROUP_B))
+    clients.attempt(Move("admin", 3, SHARD, "b"), GROUP_A, UNIT)
+    _replay_first_move(example, old)
+    example.heal()
+    clients.expect(Get("bob", 4, "seat"), "free")
 
 
 @SHARDED_LADDER.step

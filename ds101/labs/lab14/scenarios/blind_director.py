@@ -1,4 +1,4 @@
-"""The base class of the lab's two directors.
+"""The base class of the lab's directors.
 
 The library's adversary finds the leader and sends its requests there. These directors instead send each request to
 all members of a group, so they work just as well if leaders take turns, if followers forward, or if there is no
@@ -26,6 +26,7 @@ from ds101.trials.script import (
     Connect,
     InsistInGroups,
     Lose,
+    Redeliver,
     Send,
     Timers,
     Wait,
@@ -135,6 +136,30 @@ class BlindDirector(BaseDirector):
         self._do(Timers(self._nodes))
         self._do(Lose(()))
         self._restart_crashed_nodes()
+
+    def _release(self, text: str, sender: str, receiver: str) -> None:
+        """Deliver the latest message of each type on a link that contains a text, even if it was lost."""
+        for type_name, messages in self._player.old_messages(receiver).get(sender, {}).items():
+            matches = [index for index, message in enumerate(messages) if text.encode() in message.body]
+            if matches:
+                self._do(Redeliver(sender, receiver, type_name, matches[-1]))
+        self._do(Wait(0.0))
+
+    def _replay_since(self, event: int, sender: str, receiver: str, limit: int) -> None:
+        """Deliver the first `limit` messages of each type again that were sent on a link after a certain event."""
+        for type_name, messages in self._player.old_messages(receiver).get(sender, {}).items():
+            later = [index for index, message in enumerate(messages) if message.number > event]
+            for index in later[:limit]:
+                self._do(Redeliver(sender, receiver, type_name, index))
+
+    def _await_text(self, text: str, nodes: Sequence[str]) -> list[str]:
+        """Wait briefly until some of these nodes have been sent a message that contains a text, and return them."""
+        give_up_at = self._player.world.now + self._unit
+        receivers: set[str] = set()
+        while receivers.isdisjoint(nodes) and self._player.world.now < give_up_at:
+            self._do(Wait(2 * self._round_trip))
+            receivers = {sent.dst for sent in self._sent if text.encode() in sent.body}
+        return [node for node in nodes if node in receivers]
 
     def _busiest(self, nodes: Sequence[str]) -> str:
         """Return the node that took part in most of their latest messages, which is their leader if they have one."""

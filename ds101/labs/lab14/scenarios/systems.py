@@ -44,6 +44,7 @@ COMPACTION_THRESHOLDS = (1, 1, 2, 3, 5, 20)  # Most bugs in snapshots need a sna
 GROUP_SIZE = 3
 KEYS_PER_SHARD = 3
 FAST_LATENCY = (0.001, 0.002)
+FASTEST_LATENCY = (0.0004, 0.0008)
 PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
 
 
@@ -138,6 +139,24 @@ class _FastNetworkService(Service):
 def fast_network_service(random: Random) -> Service:
     """A single group of three to five nodes on a fast network."""
     return _FastNetworkService(**vars(one_group_service(random)))
+
+
+def group_of_size(nodes: int, random: Random) -> Service:
+    """A single group with this many nodes."""
+    return replace(one_group_service(random), nodes=nodes)
+
+
+class _LeaseService(Service):
+    """A store on a network so fast that a whole takeover fits into the last part of a short lease."""
+
+    @property
+    def latency(self) -> tuple[Seconds, Seconds]:
+        return FASTEST_LATENCY
+
+
+def lease_service(random: Random) -> Service:
+    """A single group of three nodes on a very fast network."""
+    return _LeaseService(**vars(group_of_size(3, random)))
 
 
 def sharded_service(random: Random) -> Service:
@@ -402,6 +421,11 @@ def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
             faults=FaultSchedule(events, 0.0),
             settings=SETTINGS,
         )
+
+
+def inspected_service(random: Random) -> Service:
+    """A single group of three nodes that report their size."""
+    return replace(group_of_size(3, random), settings=SETTINGS)
 
 
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
