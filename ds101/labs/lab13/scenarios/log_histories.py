@@ -390,6 +390,30 @@ def reelection_trials(random: Random, size: int) -> Iterator[Trial]:
         )
 
 
+def reelection_after_long_suffix(random: Random) -> System:
+    """A leader that is elected again after losing so many entries that it cannot back up from their end in time."""
+    names = node_names(5)
+    peers = names[1:]
+    holder, rival, *voters = random.sample(peers, len(peers))
+    length = random.randint(3, 5) * REPLICATION_INTERVALS
+    suffix = [Entry(1, Request(f"c{index}", 1, "x")) for index in range(length)]
+    script = _Reelections(random, peers, FAST)
+    script.calls += [Call(node, _append_entries(1, 0, suffix, 0, length), SPACING) for node in (STUDENT, holder)]
+    script.reach([holder])
+    script.await_election()
+    script.overwrite(rival, voters)
+    script.reach(peers)
+    script.await_election()
+    return System(
+        nodes=names,
+        unit=FAST.heartbeat,
+        settings=FAST.settings(roles=("student", *["rival"] * len(peers))),
+        fixed_workload={"c1": script.calls},
+        settle=1.6 * REPLICATION_INTERVALS * FAST.heartbeat,
+        latency=(FAST.heartbeat / 8, FAST.heartbeat / 4),
+    )
+
+
 def _append_entries(term: int, commit: int, log: Sequence[Entry], previous: int, end: int) -> AppendEntries:
     previous_term = log[previous - 1].term if previous else 0
     return AppendEntries(term, commit, previous, previous_term, list(log[previous:end]))

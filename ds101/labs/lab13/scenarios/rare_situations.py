@@ -120,6 +120,8 @@ def interrupted_installation(random: Random) -> System:
     if random.random() < SECOND_CRASH_CHANCE:
         _add_crash(events, random.uniform(4.55, 5.5) * unit, SPACING)
     events.append(FaultEvent(6 * unit, "crash", ("n2",), len(events)))
+    # With leader stickiness, n3 would otherwise refuse n1 until it campaigns itself.
+    events += begin_and_end(6 * unit, 6 * unit + SPACING, "crash", "n3", number=len(events))
     return System(
         nodes=node_names(3),
         unit=FAST.heartbeat,
