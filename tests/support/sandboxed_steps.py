@@ -16,7 +16,7 @@ def steps_here_and_in_the_judge(name, solution):
     lab = find_lab(name)
     parts = lab.parts_among(tuple(solution))
     exported = read_solution({MIME: serialize_solution(parts)})
-    with SandboxPool(name, {"check": exported}, Limits(), "bubblewrap") as pool:
+    with SandboxPool(name, {"check": exported}, Limits(), "bubblewrap", networked=True) as pool:
         for ladder in (ladder for ladder in lab.ladders if ladder.part in parts):
             task = [part for part in lab.parts if lab.task_number(part) == lab.task_number(ladder.part)]
             needed = {other for part in task for prop in lab.properties_of_task(part) for other in prop.needs}

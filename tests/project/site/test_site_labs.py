@@ -86,6 +86,8 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     card = page.locator(".cell").filter(has=toolbar(page, CHECK)).locator(".ds101-frame").first
     expect(card.content_frame.locator(".ds101-card-headline")).to_contain_text("The order should have been")
     assert axe_violations(card.element_handle().content_frame()) == []
+    write(page, TASK, "def total_order(log):\n    return sorted(log[:3], key=lambda entry: entry.time)")
+    assert "Practice score: 1 of 4 points." in (text := run_check(page)), text  # One of the two steps works.
     write(page, TASK, solution)
     expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
