@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from itertools import count, groupby
+from itertools import chain, count, groupby
 from random import Random
 from typing import Any
 
 from ds101.history import Call
 from ds101.labs.hash_seeds import RESEEDS_HASH
-from ds101.labs.lab04.given import Request
+from ds101.labs.lab04.given import Request, stable_hash
 from ds101.labs.lab04.harness import BALANCER
 from ds101.trials import System, Trial
 from ds101.trials.fault_event import FaultEvent
@@ -417,19 +417,34 @@ def mass_outages(random: Random, size: int) -> Iterator[Trial]:
         yield with_faults(_steady_trial(random, workload, settings), outages)
 
 
+def _spread_keys(random: Random, slots: int) -> list[str]:
+    """Return one key for each slot of a ring of this size. As many random keys would miss a third of the slots."""
+    by_slot: dict[int, str] = {}
+    while len(by_slot) < slots:
+        key = f"user{random.randrange(10**6)}"
+        by_slot.setdefault(stable_hash(key) % slots, key)
+    return list(by_slot.values())
+
+
 def shrinking_cluster(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials that request many keys from eight, six and four backends, to find the few that move needlessly.
 
     The first backends fail, because their points displace the others in a ring that resolves collisions by probing.
     """
     settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
-    failures = {"n2": 0.8, "n3": 0.8, "n4": 3.0, "n5": 3.0}
-    crashes = [list(begin_and_end(at, 5.2, "crash", node)) for node, at in failures.items()]
-    for _ in range(8 * size):  # One large trial would be too slow to shrink.
-        keys = [f"user{number}" for number in random.sample(range(10**6), 64)]
-        workload: dict[str, list[Call]] = {}
-        for begin in (0.65, 2.85, 5.05):
-            workload |= stream(keys, rate=800, begin=begin, first_id=len(workload) + 1)
+    failures = {"n2": 1.1, "n3": 1.1, "n4": 3.6, "n5": 3.6}
+    crashes = [list(begin_and_end(at, 6.1, "crash", node)) for node, at in failures.items()]
+    all_keys = [key for _ in range(size) for key in _spread_keys(random, 512)]
+    trials = 8 * size  # One large trial would be too slow to shrink.
+    for index in range(trials):
+        keys = all_keys[index::trials]
+        calls: list[Call] = []
+        for begin in (0.65, 3.15, 5.65):
+            # Requests that overlap would interleave differently after each removal, which stalls shrinking.
+            requests = stream(keys, rate=160, begin=begin, first_id=len(calls) + 1)
+            calls += chain.from_iterable(requests.values())
+        # One client makes all requests for a key, so shrinking can remove every other client at little cost.
+        workload = {f"c{client + 1}": calls[client::8] for client in range(8)}
         yield with_faults(_steady_trial(random, workload, settings), crashes)
 
 
