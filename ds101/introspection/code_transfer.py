@@ -31,6 +31,7 @@ from cloudpickle.cloudpickle import _class_setstate, _get_or_create_tracker_id
 
 from ds101.errors import Mistake
 from ds101.introspection.bytecode import global_names, names_used_by
+from ds101.introspection.course_packages import is_course_module
 from ds101.introspection.module_names import Payload, imported_inside, is_defined_in_main
 from ds101.introspection.pickler import CACHES, Pickler, find_class, is_pickled_by_value
 from ds101.introspection.records import field_types, is_record
@@ -52,19 +53,23 @@ def pickle_call(function: Callable[..., Any], *arguments: Any) -> bytes:
     return pickle.dumps((sys.path, os.getcwd(), dump((function, arguments))))
 
 
-def dump(value: Any, modules: Sequence[ModuleType] = (), sentinels: Sequence[Any] = ()) -> bytes:
+def dump(
+    value: Any, modules: Sequence[ModuleType] = (), sentinels: Sequence[Any] = (), *, has_labs: bool = False
+) -> bytes:
     """Pickle a value so that `cloudpickle.loads` can load it in any process.
 
     Args:
         value: The value, which may include the user's functions and classes.
         modules: User modules that must be importable in a process that does not have their files.
         sentinels: Objects that are written as their index, for which `load` substitutes its own. See `is_sentinel`.
+        has_labs: Whether the receiver imports an instructor's own lab. Its classes are then sent by name, because
+            its checks would not recognize copies of them.
 
     Raises:
         Mistake: If the value uses something that cannot be pickled.
     """
     buffer = io.BytesIO()
-    pickler = _Pickler(buffer, value, sentinels)
+    pickler = _Pickler(buffer, value, sentinels, has_labs)
     try:
         # The value must come first, because pickling it fills `definitions`.
         pickler.dump(Payload(value, pickler.definitions, modules))
@@ -80,8 +85,9 @@ def dump(value: Any, modules: Sequence[ModuleType] = (), sentinels: Sequence[Any
 class _Pickler(Pickler):
     """A pickler that also sends the user's modules by value."""
 
-    def __init__(self, file: io.BytesIO, root: Any, sentinels: Sequence[Any] = ()) -> None:
+    def __init__(self, file: io.BytesIO, root: Any, sentinels: Sequence[Any] = (), has_labs: bool = False) -> None:
         super().__init__(file)
+        self.has_labs = has_labs
         self.sentinels = {id(sentinel): index for index, sentinel in enumerate(sentinels)}
         self.root = root
         self.by_value: list[ModuleType] = []
@@ -113,6 +119,7 @@ class _Pickler(Pickler):
             if (
                 module is not None
                 and is_local(module)
+                and not (self.has_labs and is_course_module(module.__name__))
                 and module.__name__ not in cloudpickle.list_registry_pickle_by_value()
             ):
                 cloudpickle.register_pickle_by_value(module)

@@ -49,6 +49,11 @@ def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
     assert "0 of 7 points" in shell("ds101 check lab50", bundle).stdout
     assert "7 of 7 points" in shell(f"ds101 check lab50 {clone}/solutions/lab50-*/*.ipynb", bundle).stdout
 
+    # The grader confirms a counterexample with the lab's own message types, so it does not hold this grade.
+    (notebook,) = clone.glob("submitted/test/lab50-*/*.ipynb")
+    notebook.write_bytes(notebook.read_bytes().replace(b"Ticket(number))", b"Ticket(1))"))
+    assert re.search(r"test\W+2\W+2\b", table := shell("ds101 grade lab50", clone).stdout), table
+
 
 @pytest.mark.parametrize(
     ("name", "problem"),

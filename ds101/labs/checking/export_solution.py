@@ -60,7 +60,7 @@ def serialize_solution(parts: Parts) -> dict[str, Any]:
     """
     # Message annotations must be resolved now, because the judge has no notebook in which to look up their names.
     discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
-    pickled = _compress(dump(dict(parts), local_modules(list(parts.values()))))
+    pickled = _compress(dump(dict(parts), local_modules(list(parts.values())), has_labs=True))
     sheet = {"parts": base64.b64encode(pickled).decode(), "sources": _sources(parts)}
     if (size := len(json.dumps(sheet))) > MAX_OUTPUT:
         raise Mistake(
