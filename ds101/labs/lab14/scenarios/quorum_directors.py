@@ -12,7 +12,7 @@ from ds101.trials.adversary.base_director import Group
 from ds101.trials.script import AwaitReplies, Connect, Lose, LoseValue, Timers, Wait
 from ds101.trials.script_player import Request
 
-# These texts mark the values that are written before and after the first leader is deposed.
+# These strings mark the values that are written before and after the first leader is deposed.
 EARLIER, LATER = "earlier-", "later-"
 LONG_BACKLOG = 5  # This many writes reach further into a log than the first commands of the next two leaders.
 MAX_REPLAYS = 2 * LONG_BACKLOG
@@ -78,6 +78,9 @@ class OverlapDirector(_QuorumDirector):
         tactics = (self._late_proposal, self._resumed_round, self._resumed_round, self._replaced_round)
         nodes = self._leader_and_followers()
         survivors = tactics[self._known.trials % len(tactics)](*nodes)
+        self._audit_survivors(survivors)
+
+    def _audit_survivors(self, survivors: Group) -> None:
         self._do(Lose(()))
         self._do(Timers(()))
         self._audit(survivors, [KEY], write_chance=0)
@@ -134,12 +137,8 @@ class OverlapDirector(_QuorumDirector):
 
     def _replaced_round(self, leader: str, rival: str, witness: str, helper: str, outsider: str) -> Group:
         """Reelect a leader after a rival has replaced the writes that only the witness had acknowledged."""
-        self._do(Connect((leader, witness)))
         began = self._latest_send
-        self._do(Timers((leader,)))
-        for _ in range(LONG_BACKLOG):
-            self._put((leader,), EARLIER)
-            self._do(Wait(2 * self._round_trip))
+        self._leave_backlog(leader, witness, LONG_BACKLOG)
         self._campaign(rival, helper, outsider)
         self._do(Connect((rival, helper, outsider, leader)))
         self._propose(rival, LATER)
@@ -150,6 +149,14 @@ class OverlapDirector(_QuorumDirector):
         self._replay_since(began, witness, leader, MAX_REPLAYS)
         self._do(Wait(self._round_trip))
         return rival, witness, outsider
+
+    def _leave_backlog(self, leader: str, witness: str, writes: int) -> None:
+        """Send the leader some writes that only the witness can acknowledge."""
+        self._do(Connect((leader, witness)))
+        self._do(Timers((leader,)))
+        for _ in range(writes):
+            self._put((leader,), EARLIER)
+            self._do(Wait(2 * self._round_trip))
 
     def _campaign(self, candidate: str, *voters: str) -> None:
         """Give a node time to be elected. No client asks it meanwhile, because even a read may fill a slot."""
@@ -174,6 +181,30 @@ class OverlapDirector(_QuorumDirector):
         self._do(Wait(self._round_trip))
         self._release(text, sender, sender)  # It may announce the decision to itself.
         self._do(Wait(self._round_trip))
+
+
+class RotationDirector(OverlapDirector):
+    """The adversary that deposes each leader until the first one returns, and then replays its old acknowledgments.
+
+    If the nodes take turns at leading, as in Viewstamped Replication, favoring one node's timers does not elect it.
+    """
+
+    def _attack(self) -> None:
+        leader, witness, *others = self._leader_and_followers()
+        began = self._latest_send
+        self._leave_backlog(leader, witness, MAX_REPLAYS)  # Each successor may add a no-op and a read to the log.
+        successor = leader
+        for _ in self._nodes:
+            voters = tuple(node for node in (*others, leader) if node != successor)
+            successor = self._elect(voters)
+            if successor == leader:
+                break
+        helper = voters[0]
+        self._do(Connect((leader, helper)))
+        self._propose(leader, LATER)
+        self._replay_since(began, witness, leader, MAX_REPLAYS)
+        self._do(Wait(self._round_trip))
+        self._audit_survivors(tuple(node for node in (witness, *others) if node != helper))
 
 
 class LeaseDirector(_QuorumDirector):
