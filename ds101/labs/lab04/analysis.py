@@ -550,7 +550,4 @@ def last_steps(trace: Trace) -> Trace:
 
 def without_health_checks(trace: Trace) -> Trace:
     """Keep the last steps other than health checks and the backends' timers, which are most of a run's events."""
-    hidden = {event.id for event in trace if event.type in ("Ping", "Pong", "Probe", "Served")}
-    # Their state changes would make two distant requests look longer than a burst, so shrinking would keep the burst.
-    hidden |= {event.id for event in trace if event.kind == "change" and event.cause in hidden}
-    return last_steps(trace.with_events(event for event in trace if event.id not in hidden))
+    return last_steps(trace.with_events(e for e in trace if e.type not in ("Ping", "Pong", "Probe", "Served")))
