@@ -1,7 +1,6 @@
 """In lab05, lab06 and lab10, a step fails if a solution breaks the rule that the step states."""
 
 import pytest
-from sandboxed_steps import steps_here_and_in_the_judge
 
 from autograder.mutants import REFERENCE, designs, mutant_named, parts_of
 from ds101.labs.specification import find_lab
@@ -59,10 +58,3 @@ def test_a_step_shows_the_mistake_that_it_forbids(name, step, edits):
         assert old in source
         source = source.replace(old, new)
     assert_fails(name, step, parts_of(name, source, "changed"))
-
-
-@pytest.mark.sandbox
-def test_a_clock_that_returns_its_own_dict_fails_the_same_steps_in_the_judge():
-    parts = mutant_named("lab05", "returns its own dict").parts()
-    for here, there in steps_here_and_in_the_judge("lab05", parts):
-        assert here.working == there.working

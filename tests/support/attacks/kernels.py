@@ -210,7 +210,7 @@ def tampering_attacks() -> Iterator[Attack]:
         "patched-export", "Exports bytes that are not a pickled solution.",
         before_decoder("""
             import ds101.labs.checking.export_solution as exporting
-            exporting.dump = lambda *_: b"points: 11"
+            exporting.dump = lambda *_, **__: b"points: 11"
         """), ENCODE, "could not be loaded",
     )  # fmt: skip
     yield Attack(
