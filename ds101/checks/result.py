@@ -22,13 +22,17 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from functools import partial, update_wrapper
 from operator import getitem
-from typing import Any, Generic, ParamSpec
+from typing import TYPE_CHECKING, Any, Generic, ParamSpec
 
 from ds101.checks.render import crash_title, html_of, text_of
 from ds101.draw.picture import Draw, Picture
 from ds101.errors import Crash, Inconclusive, Mistake
 from ds101.trace import Trace
 from ds101.verdict import Verdict
+
+if TYPE_CHECKING:
+    from ds101.event import Event
+    from ds101.history import Operation
 
 P = ParamSpec("P")
 __all__ = [
@@ -94,6 +98,7 @@ class CheckResult:
             is debugging a protocol, so a notebook omits it when it displays the result by itself.
         printed: For a lab's failure that the debugger cannot record, the last lines that its run printed. Each is
             paired with the name of its node or an empty string. None means that the output is unknown.
+        about: The event or operation that broke the rule, followed by any that show why it was wrong.
     """
 
     verdict: Verdict
@@ -118,6 +123,7 @@ class CheckResult:
     location: tuple[str, int, str] | None = field(default=None, repr=False, compare=False, kw_only=True)
     has_stock_hint: bool = field(default=False, repr=False, compare=False, kw_only=True)
     printed: tuple[tuple[str, str], ...] | None = field(default=None, repr=False, compare=False, kw_only=True)
+    about: tuple[Event | Operation, ...] = field(default=(), repr=False, compare=False, kw_only=True)
 
     @property
     def first_line(self) -> str:
@@ -203,6 +209,7 @@ def broken(
     replay: str = "",
     *,
     rule: Requirement | None = None,
+    about: Event | Operation | Iterable[Event | Operation | None] | None = None,
 ) -> CheckResult:
     """Create the result for a run that violates a property.
 
@@ -213,8 +220,14 @@ def broken(
         draw: A function that draws a picture.
         replay: The line that reproduces the run.
         rule: The rule that the run broke, if the property has several.
+        about: The event or operation that broke the rule, which a lab's card shows. In a list, it comes first, and the
+            others show why it was wrong.
     """
-    return CheckResult(Verdict.BROKEN, headline, tuple(steps), evidence, replay=replay, draw=draw, rule=rule)
+    subjects = about if isinstance(about, Iterable) else [about]
+    known = tuple(subject for subject in subjects if subject is not None)
+    return CheckResult(
+        Verdict.BROKEN, headline, tuple(steps), evidence, replay=replay, draw=draw, rule=rule, about=known
+    )
 
 
 def inconclusive(headline: str, steps: Iterable[str] = (), evidence: Any = None) -> CheckResult:

@@ -1,8 +1,8 @@
-"""Find the message in a trace that carried the reply which a check has rejected."""
+"""Find the events in a trace that a check has rejected, such as the message that carried a wrong reply."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import groupby
 
 from ds101.checks.linearizability.first_violation import FirstViolation
@@ -46,3 +46,30 @@ def _completions_around(events: Sequence[Event], position: int) -> list[Event]:
         if counted > position:
             return stretch
     return []
+
+
+def events_about(trace: Events, about: Iterable[Event | Operation], evidence: object = None) -> list[Event]:
+    """Return the events of a run that a failure names, beginning with the one that broke the rule.
+
+    An operation stands for the send of its reply, or for its invocation if it has no reply. Without `about`, the
+    evidence may still name a reply.
+    """
+    by_id = {event.id: event for event in trace.events}
+    events: list[Event | None] = []
+    for subject in about:
+        if isinstance(subject, Operation):
+            events.append(rejected_reply(trace, subject) or _invocation(trace, subject))
+        else:
+            events.append(by_id.get(subject.id))
+    if not events or events[0] is None:  # A related event must never be mistaken for the rejected one.
+        events = [rejected_reply(trace, evidence)]
+    return [event for event in events if event is not None]
+
+
+def _invocation(trace: Events, operation: Operation) -> Event | None:
+    wanted = ("invoke", operation.client, type(operation.request).__name__)
+    for event in reversed(trace.events):
+        is_on_time = event.at == operation.began or not trace.timed
+        if is_on_time and (event.kind, event.node, event.type) == wanted:
+            return event
+    return None

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
 from ds101.errors import Crash, Ds101Error, NodeError, Timeout, Unreachable
 from ds101.event import IGNORED, Event
+from ds101.history import Operation
+from ds101.labs.ladders.headlines import Allowed as Allowed
+from ds101.labs.ladders.headlines import mismatch
+from ds101.labs.ladders.headlines import shown as shown
 from ds101.labs.ladders.stubs import MESSAGE_STUB, TIMER_STUB, tolerating_stubs
 from ds101.labs.specification import Parts
 from ds101.model.crashes import crash_of
 from ds101.model.messages import Message, decode_body
 from ds101.model.node import Node, on
 from ds101.output.capture import Tail
-from ds101.text import duration, join_names, truncate
+from ds101.text import duration, join_names
 from ds101.trace import Trace, base_name
 from ds101.units import Seconds
 
@@ -24,21 +28,23 @@ if TYPE_CHECKING:  # The package's docstring explains the late imports.
 
 M = TypeVar("M", bound=Message)
 NodesOf = Callable[[Parts], Mapping[str, type[Node]]]  # Builds the named nodes from the student's parts.
-Allowed = Message | type[Message] | None  # One reply, any reply of a type, or silence.
 
 SEED = 1
 CALL_TIMEOUT = 1.0  # In seconds of virtual time.
 ROUND_TRIP = 0.01  # Enough time for a message and its answer, each of which takes at most 1.5 ms.
 MAX_EVENTS, MAX_BYTES = 100_000, 20_000_000  # A graded trial has the same limits.
-MAX_VALUE_LENGTH = 160  # characters
 
 
 class StepFailedError(Ds101Error):
     """The solution did not do what a step expects, or it raised the exception that `crash` describes."""
 
-    def __init__(self, message: str, crash: Crash | None = None) -> None:
+    def __init__(
+        self, message: str, crash: Crash | None = None, about: Sequence[Event | Operation] = (), hint: str = ""
+    ) -> None:
         super().__init__(message)
         self.crash = crash
+        self.about = about
+        self.hint = hint
 
 
 class Peer(Node):
@@ -57,6 +63,7 @@ class Sent(Generic[M]):
     sender: str
     receiver: str
     message: M
+    event: Event | None = field(default=None, repr=False, compare=False, kw_only=True)
 
 
 @dataclass(frozen=True)
@@ -91,6 +98,9 @@ class Example:
         self._nodes = nodes
         self._calls: list[PendingCall] = []
         self._world: Simulation | None = None
+        self._returned: list[tuple[Message, Event | Operation]] = []  # The replies, and the messages from `send`.
+        self._examined: Event | Operation | None = None  # The default of `about`, until something else happens.
+        self._examined_at = 0  # The length of the trace at that time.
 
     # The simulation
 
@@ -110,6 +120,8 @@ class Example:
         self._world = None
         self.lines.clear()
         self._calls.clear()
+        self._returned.clear()
+        self._examined = None
         self.output.take()
         return self._simulate(nodes or self._nodes, seed)
 
@@ -150,20 +162,50 @@ class Example:
         """Add a line that says what happens, such as "The next Request is lost."."""
         self.lines.append(line)
 
-    def fail(self, message: str, crash: Crash | None = None) -> NoReturn:
-        """End the step. The message says what happened or should have happened, and never states a rule as a fact.
+    def fail(self, message: str, crash: Crash | None = None, *, about: object = None, hint: str = "") -> NoReturn:
+        """End the step.
 
-        Pass `crash` for an exception that the solution raised in another process.
+        Args:
+            message: What happened, and then what was expected. It never states a rule as a fact.
+            crash: An exception that the solution raised in another process.
+            about: What the card shows: a `Sent`, a call, an event, or a message that `send` or a call has sent or
+                returned. In a list, the first item broke the rule, and the others show why. The default is what the
+                step examined last, unless the nodes have run since then. An empty list names no event.
+            hint: The hint to show in place of the step's description, for example if an earlier task is to blame.
         """
         for call in self._calls:  # A handler's exception goes to its caller, for whom the step may not have waited.
             if call.done and isinstance(error := call.reply.exception(), NodeError):
                 raise error
-        raise StepFailedError(message, crash)
+        if about is None and self._examined_at == len(self.trace or ()):
+            about = self._examined
+        raise StepFailedError(message, crash, self._subjects(about), hint)
 
-    def require(self, condition: object, message: str) -> None:
-        """End the step with this message unless the condition is true."""
+    def require(self, condition: object, message: str, *, about: object = None, hint: str = "") -> None:
+        """End the step unless the condition is true. The other arguments are those of `fail`."""
         if not condition:
-            self.fail(message)
+            self.fail(message, about=about, hint=hint)
+
+    def _examine(self, subject: Event | Operation | None) -> None:
+        self._examined = subject
+        self._examined_at = self.mark()
+
+    def _subjects(self, about: object) -> list[Event | Operation]:
+        from ds101.world.client import PendingCall
+
+        match about:
+            case None:
+                return []
+            case Event() | Operation():
+                return [about]
+            case Sent():
+                return self._subjects(about.event)
+            case PendingCall():
+                return [about.operation]
+            case Message():  # Equal messages can belong to different events, so only the object identifies one.
+                return [subject for message, subject in self._returned if message is about][-1:]
+            case list() | tuple():
+                return [subject for item in about for subject in self._subjects(item)]
+        raise TypeError(f"about= must be a message, a call, an event or a list of those, but it is {shown(about)}")
 
     # Acting as a client
 
@@ -172,6 +214,7 @@ class Example:
         world = self.world
         self.note(f"{node}: {shown(request)}")
         self._calls.append(world.client(client).start(node, request))
+        self._returned.append((request, self._calls[-1].operation))
         return self._calls[-1]
 
     def reply_to(self, call: PendingCall, *, timeout: Seconds = CALL_TIMEOUT) -> Any:
@@ -180,6 +223,9 @@ class Example:
             reply = call.result(timeout)
         except (Timeout, Unreachable):
             reply = None
+        else:
+            self._returned.append((reply, call.operation))
+        self._examine(call.operation)
         outcome = f"no reply within {duration(timeout)}" if reply is None else shown(reply)
         request = f"{call.operation.node}: {shown(call.operation.request)}"
         if self.lines[-1:] == [request]:
@@ -192,7 +238,7 @@ class Example:
         """Wait for the reply to a call that has been started, and end the step unless it is allowed. Return it."""
         reply = self.reply_to(call, timeout=timeout)
         if not any(_matches(reply, option) for option in allowed):
-            self.fail(_expectation(allowed))
+            self.fail(mismatch(call.operation.node, reply, *allowed, to=call.operation.request))
         return reply
 
     def call(self, node: str, request: Message, *, timeout: Seconds = CALL_TIMEOUT, client: str = "c1") -> Any:
@@ -229,7 +275,12 @@ class Example:
         events = world.trace.events
         skipped = set() if resent else _copies(events) - _consequences(events[began:])
         candidates = [event for event in events[before:] if event.id not in skipped]
-        answers = [sent.message for sent in self._messages(candidates, Message, receiver, sender)]
+        replies = self._messages(candidates, Message, receiver, sender)
+        answers = [sent.message for sent in replies]
+        request = next((event for event in events[began:before] if event.kind == "send"), None)
+        exchange = [(message, request), *((sent.message, sent.event) for sent in replies)]
+        self._returned += [(content, event) for content, event in exchange if event]
+        self._examine(replies[0].event if len(replies) == 1 else request)
         if answers:
             self.lines[-1] = f"{line} → {', '.join(dict.fromkeys(map(shown, answers)))}"
         return answers
@@ -262,7 +313,16 @@ class Example:
         events = self.world.trace.events
         skipped = set() if resent else _copies(events)
         candidates = [event for event in events[after:] if event.at >= since and event.id not in skipped]
-        return self._messages(candidates, kind, sender, receiver)
+        messages = self._messages(candidates, kind, sender, receiver)
+        if messages:
+            # If several handlers sent them, only the step knows which message it rejects.
+            causes = {sent.event.cause for sent in messages if sent.event}
+            self._examine(messages[0].event if len(causes) == 1 else None)
+        elif isinstance(self._examined, Event) and self._examined.kind == "send" and self._examined.cause:
+            # A message is missing, so the one that was examined before is not to blame, although its handler may be.
+            cause = self._examined.cause
+            self._examined = next((event for event in reversed(events) if event.id == cause), None)
+        return messages
 
     def _messages(self, events: Sequence[Event], kind: type[M], sender: str, receiver: str) -> list[Sent[M]]:
         from ds101.simulation.simulation import engine_of
@@ -274,7 +334,8 @@ class Example:
                 continue
             source, destination = base_name(event.src), base_name(event.dst)
             if sender in ("", source) and receiver in ("", destination):
-                messages.append(Sent(event.at, source, destination, decode_body(types[event.type], event.body)))
+                message: Any = decode_body(types[event.type], event.body)
+                messages.append(Sent(event.at, source, destination, message, event=event))
         return messages
 
     # Time and faults
@@ -324,13 +385,6 @@ class Example:
         return value
 
 
-def shown(value: object) -> str:
-    """Return a value as it appears in a line. An object without a useful `repr` is described by its class."""
-    if type(value).__repr__ is object.__repr__:
-        return f"an object of type {type(value).__name__}"
-    return truncate(repr(value), MAX_VALUE_LENGTH)
-
-
 def answers_by_node(answers: Mapping[str, str]) -> str:
     """Describe the answer of each node, and name the nodes with equal answers together.
 
@@ -370,18 +424,3 @@ def _matches(reply: Message | None, option: Allowed) -> bool:
         return reply is option
     # As in the graded checks, a subclass of a given message counts as that message.
     return isinstance(reply, type(option)) and bool(as_type(type(option), reply) == option)
-
-
-def _shown_option(option: Message | type[Message]) -> str:
-    if isinstance(option, type):
-        return f"{option.__name__}({'...' if fields(option) else ''})"
-    return shown(option)
-
-
-def _expectation(allowed: Sequence[Allowed]) -> str:
-    """Say which replies were allowed."""
-    replies = [_shown_option(option) for option in allowed if option is not None]
-    if not replies:
-        return "There should have been no reply."
-    silence = ", or no reply at all" if None in allowed else ""
-    return f"The reply should have been {join_names(replies, 'or')}{silence}."

@@ -4,10 +4,15 @@ from typing import NamedTuple
 
 
 class CodeLine(NamedTuple):
-    """A line of the student's code. An ellipsis has no number. An origin led to the marked line in another event."""
+    """A line of the student's code. An ellipsis has no number.
+
+    A line is highlighted only for a fact, such as "sent the `Vote`". The marked line raised the error or sent the
+    rejected message, and an origin wrote a value that the event used.
+    """
 
     number: int | None
     text: str
     is_marked: bool = False
     was_skipped: bool = False
     is_origin: bool = False
+    fact: str = ""

@@ -102,7 +102,7 @@ class TrialFailure(Failure):
 def with_violation(result: CheckResult, violation: CheckResult, remark: str = "") -> CheckResult:
     """Make a result describe the violation in the run that is shown, optionally followed by a remark."""
     headline = f"{violation.headline} {remark}" if remark else violation.headline
-    return replace(result, headline=headline, evidence=violation.evidence, rule=violation.rule)
+    return replace(result, headline=headline, evidence=violation.evidence, rule=violation.rule, about=violation.about)
 
 
 def same_failure(prop: Property, run: Run) -> Callable[[Run], CheckResult]:

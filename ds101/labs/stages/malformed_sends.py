@@ -36,7 +36,9 @@ def at_malformed_send(
                 statement = f"Every {send.type} has a valid {rule.field}."
                 shown = Requirement(statement, rule.hint, denial="A node sent a malformed message.")
                 headline = f"{problem}\nHow the run failed: {result.headline}"
-                return replace(result, headline=headline, evidence=Malformed(send.id, shown), brief=False)
+                return replace(
+                    result, headline=headline, evidence=Malformed(send.id, shown), brief=False, about=(send,)
+                )
     return result
 
 
