@@ -54,13 +54,14 @@ def events_about(trace: Events, about: Iterable[Event | Operation], evidence: ob
     An operation stands for the send of its reply, or for its invocation if it has no reply. Without `about`, the
     evidence may still name a reply.
     """
-    by_id = {event.id: event for event in trace.events}
+    # The events that a student sees may be relabeled, and an ID alone could belong to another run.
+    known = {(event.id, event.kind, event.node): event for event in trace.events}
     events: list[Event | None] = []
     for subject in about:
         if isinstance(subject, Operation):
             events.append(rejected_reply(trace, subject) or _invocation(trace, subject))
         else:
-            events.append(by_id.get(subject.id))
+            events.append(known.get((subject.id, subject.kind, subject.node)))
     if not events or events[0] is None:  # A related event must never be mistaken for the rejected one.
         events = [rejected_reply(trace, evidence)]
     return [event for event in events if event is not None]

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, cast
 from ds101.model.node import Node
 from ds101.model.student_state import is_own_code
 from ds101.world.effects import OutgoingMessage
-from ds101.world.handler_run import NodeContext
+from ds101.world.handler_run import Killed, NodeContext
 from ds101.world.step_observer import HandlerCall
 
 
@@ -59,6 +59,8 @@ class LineTracer:
     Attributes:
         lines: The lines that ran, in the order of their first execution.
         functions: The functions that ran, in the same order.
+        latest_lines: The lines that ran, in the order of their last execution.
+        killed_at: The line whose write to storage was followed by an injected crash, if there is one.
         sends: The type of each message that the handler sent, with the line that sent it, if that is the user's.
         has_notes: Whether the user's code called `self.log`, which a lab's harness can do too.
     """
@@ -66,6 +68,8 @@ class LineTracer:
     def __init__(self, call: HandlerCall, on_note: Callable[[str], None] = lambda _: None) -> None:
         self.lines: dict[Line, None] = {}
         self.functions: dict[CodeType, None] = {}
+        self.latest_lines: dict[Line, None] = {}
+        self.killed_at: Line | None = None
         self.sends: list[tuple[str, Line | None]] = []
         self.has_notes = False
         self._call = call
@@ -94,12 +98,16 @@ class LineTracer:
         self._stack.append(Line(code.co_filename, frame.f_lineno))
         return self._on_line
 
-    def _on_line(self, frame: FrameType, event: str, _argument: Any) -> Any:
+    def _on_line(self, frame: FrameType, event: str, argument: Any) -> Any:
         if len(self._context.effects) > self._effects_seen:
             self._note_sends()
         if event == "line":
             line = self._stack[-1] = Line(frame.f_code.co_filename, frame.f_lineno)
             self.lines[line] = None
+            self.latest_lines.pop(line, None)
+            self.latest_lines[line] = None
+        elif event == "exception" and argument[0] is Killed:
+            self.killed_at = self.killed_at or self._stack[-1]
         elif event == "return":
             self._stack.pop()
         return self._on_line

@@ -74,6 +74,8 @@ class Step:
         printed: What the handler wrote to standard output and standard error, including logging and warnings.
         has_notes: Whether the user's code called `self.log`. The notes are in the trace.
         output: The printed text and those notes, in the order in which they were written.
+        latest_lines: The lines that ran, in the order of their last execution.
+        killed_at: The line whose write to storage was followed by an injected crash, if there is one.
     """
 
     number: int
@@ -87,6 +89,8 @@ class Step:
     printed: str
     has_notes: bool = False
     output: str = ""
+    latest_lines: tuple[Line, ...] = ()
+    killed_at: Line | None = None
 
 
 def _cannot_repeat() -> Trace:
@@ -200,6 +204,8 @@ class _Recorder:
                 printed=output.text,
                 has_notes=tracer.has_notes,
                 output=output.with_notes,
+                latest_lines=tuple(tracer.latest_lines),
+                killed_at=tracer.killed_at,
             )
             self._steps[call.event] = step, [line for _, line in tracer.sends]
 

@@ -26,14 +26,17 @@ from copy import copy, deepcopy
 from functools import partial
 from typing import Any, NamedTuple
 
-from ds101.errors import Mistake
+from ds101.errors import Crash, Mistake
 from ds101.introspection.code_transfer import Reference
 from ds101.introspection.state import IMMUTABLE, MUTABLE, has_identity
 from ds101.model.frozen import FrozenDict, FrozenList, freeze, is_frozen
 from ds101.model.node import Node
 
+CONSTANT = "constant:"  # In the `subject` of the error about a change, this precedes the constant's name.
+
 
 class _Constant(NamedTuple):
+    name: str
     value: Any
     message: str  # The error message for a change.
     replace: Callable[[Any], None]  # Binds the constant's name to another value.
@@ -58,13 +61,13 @@ class Constants:
 
     def check(self) -> None:
         """Raise `Mistake` if a constant has changed. The change is undone, so that the next run is not affected."""
-        messages = []
+        changed = []
         for constant, recorded in zip(self._constants, self._recorded, strict=True):
             if constant.value != recorded:
                 _restore(constant.value, _copy(recorded))
-                messages.append(constant.message)
-        if messages:
-            raise Mistake(messages[0])
+                changed.append(constant)
+        if changed:
+            raise Mistake(changed[0].message, subject=CONSTANT + changed[0].name)
 
     def freeze(self) -> None:
         """Replace the constants with read-only copies. `check` still covers those that cannot be made read-only."""
@@ -75,6 +78,13 @@ class Constants:
         self.record()
 
 
+def changed_constant(crash: object) -> str:
+    """Return the name of the constant if a crash comes from `Constants.check`, and otherwise an empty string."""
+    if isinstance(crash, Crash) and crash.subject.startswith(CONSTANT):
+        return crash.subject.removeprefix(CONSTANT)
+    return ""
+
+
 def _globals(references: Iterable[Reference]) -> Iterator[_Constant]:
     for value, name, function in references:
         if function is not None and isinstance(value, list | dict | set):
@@ -82,7 +92,7 @@ def _globals(references: Iterable[Reference]) -> Iterator[_Constant]:
                 f"A node can't change the global {name!r}, because nodes share no memory. Keep mutable state in self. "
                 "Create a new value for it in `start`."
             )
-            yield _Constant(value, message, partial(function.__globals__.__setitem__, name))
+            yield _Constant(name, value, message, partial(function.__globals__.__setitem__, name))
 
 
 def _node_classes(references: Iterable[Reference]) -> Iterator[type]:
@@ -104,7 +114,7 @@ def _class_attributes(classes: Iterable[type]) -> Iterator[_Constant]:
                     f"A node can't change {cls.__name__}.{name}, because all nodes in a process would share that "
                     f"change. Assign `self.{name} = ...` when the node starts."
                 )
-                yield _Constant(value, message, partial(setattr, cls, name))
+                yield _Constant(name, value, message, partial(setattr, cls, name))
 
 
 def _copy(value: Any) -> Any:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
@@ -178,12 +179,43 @@ class Example:
                 raise error
         if about is None and self._examined_at == len(self.trace or ()):
             about = self._examined
-        raise StepFailedError(message, crash, self._subjects(about), hint)
+        subjects = self._subjects(about)
+        replies = [] if crash else self._conflicting_replies()
+        if replies and replies[1].event not in subjects:
+            # A call returns only the first reply, so the step has probably noticed a mere consequence.
+            first, second = (shown(sent.message) for sent in replies)
+            message = f"{replies[0].sender} sent two different replies to one request: {first} and {second}.\n{message}"
+            subjects = self._subjects(replies[::-1])
+        raise StepFailedError(message, crash, subjects, hint)
 
     def require(self, condition: object, message: str, *, about: object = None, hint: str = "") -> None:
         """End the step unless the condition is true. The other arguments are those of `fail`."""
         if not condition:
             self.fail(message, about=about, hint=hint)
+
+    def _conflicting_replies(self) -> list[Sent[Message]]:
+        """Return the first two different replies that one handler sent to the same call, if there are any."""
+        clients = {call.operation.client for call in self._calls}
+        replies: dict[tuple[str | None, str], Event] = {}
+        for event in self.trace or ():
+            if event.kind == "send" and base_name(event.dst) in clients:
+                first = replies.setdefault((event.cause, event.dst), event)
+                if (first.type, first.body) != (event.type, event.body):
+                    with suppress(Exception):  # A reply that no client has read may be impossible to decode.
+                        return self._messages([first, event], Message, "", "")
+        return []
+
+    def _examine_messages(self, sends: Sequence[Event]) -> None:
+        """Remember the message that a search has found. Otherwise, no message is known to be wrong."""
+        if len({(send.cause, send.type) for send in sends}) == 1 and sends[0].body == sends[-1].body:
+            self._examine(sends[0])
+        elif sends:
+            self._examine(self._cause_of(sends[-1]))
+        elif isinstance(self._examined, Event) and self._examined.kind == "send" and self._examined.cause:
+            self._examined = self._cause_of(self._examined)
+
+    def _cause_of(self, effect: Event) -> Event | None:
+        return next((event for event in reversed(self.world.trace.events) if event.id == effect.cause), None)
 
     def _examine(self, subject: Event | Operation | None) -> None:
         self._examined = subject
@@ -314,14 +346,7 @@ class Example:
         skipped = set() if resent else _copies(events)
         candidates = [event for event in events[after:] if event.at >= since and event.id not in skipped]
         messages = self._messages(candidates, kind, sender, receiver)
-        if messages:
-            # If several handlers sent them, only the step knows which message it rejects.
-            causes = {sent.event.cause for sent in messages if sent.event}
-            self._examine(messages[0].event if len(causes) == 1 else None)
-        elif isinstance(self._examined, Event) and self._examined.kind == "send" and self._examined.cause:
-            # A message is missing, so the one that was examined before is not to blame, although its handler may be.
-            cause = self._examined.cause
-            self._examined = next((event for event in reversed(events) if event.id == cause), None)
+        self._examine_messages([sent.event for sent in messages if sent.event])
         return messages
 
     def _messages(self, events: Sequence[Event], kind: type[M], sender: str, receiver: str) -> list[Sent[M]]:

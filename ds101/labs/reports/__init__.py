@@ -2,6 +2,7 @@
 
 - results.py        the verdicts and the points of a check
 - step_credit.py    the partial credit for the steps that work
+- step_history.py   how far each ladder got in the previous check
 - report.py         `Report`, which presents those results
 - content.py        what a report says
 - prerequisites.py  the note that tells a student to fix an earlier part first
@@ -10,6 +11,7 @@
 - text_layout.py    the whole report and the ladders as text
 - html_layout.py    the whole report as HTML, and the report on a feedback page
 - excerpts.py       cutting a few lines out of the student's code
+- writes.py         the variables that such a line writes
 - code_line.py      `CodeLine`, a line of such an excerpt
 - standing.py       the lines below a report, with the lab's points and the next task
 - symbols.py        the symbols beside properties and steps

@@ -6,7 +6,7 @@ import ast
 import linecache
 import re
 import warnings
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache
 from itertools import groupby
@@ -31,7 +31,7 @@ def text_at(line: Line) -> str:
 def function_at(line: Line, *, with_docstring: bool = False) -> list[Line]:
     """Return the lines of code of the function that contains a line, or else that line and its neighbors."""
     numbers = set(range(line.number - 1, line.number + 3))
-    for function in reversed(_enclosing(line)):
+    for function in reversed(enclosing_statements(line)):
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             has_docstring = not with_docstring and ast.get_docstring(function) is not None
             docstring = _extent(function.body[0]) if has_docstring else ()
@@ -44,7 +44,7 @@ def function_at(line: Line, *, with_docstring: bool = False) -> list[Line]:
 def window(line: Line, size: int = MAX_LINES) -> list[Line]:
     """Return a line with its `def`, the conditions that enclose it and its neighbors, most of which precede it."""
     lines = sorted({line, *function_at(line)})
-    enclosing = {statement.lineno for statement in _enclosing(line)}
+    enclosing = {statement.lineno for statement in enclosing_statements(line)}
 
     def distance(other: Line) -> float:
         offset = lines.index(other) - lines.index(line)
@@ -55,14 +55,22 @@ def window(line: Line, size: int = MAX_LINES) -> list[Line]:
     return sorted(sorted(lines, key=lambda other: (distance(other), -other.number))[:size])
 
 
+def statement_at(line: Line) -> list[Line]:
+    """Return all lines of the simple statement that contains a line, or else only that line."""
+    for statement in enclosing_statements(line)[-1:]:
+        if not hasattr(statement, "body") and not isinstance(statement, ast.Match):
+            return [Line(line.file, number) for number in _extent(statement)]
+    return [line]
+
+
 def class_at(line: Line) -> str:
     """Return the name of the class that contains a line, or an empty string."""
-    return next((node.name for node in _enclosing(line) if isinstance(node, ast.ClassDef)), "")
+    return next((node.name for node in enclosing_statements(line) if isinstance(node, ast.ClassDef)), "")
 
 
 def is_leftover(line: Line) -> bool:
     """Return whether an unconditional `raise NotYet` is beside written code. A stub may already call a helper."""
-    match _enclosing(line):
+    match enclosing_statements(line):
         case [*_, ast.FunctionDef(body=body), ast.Raise()]:
             acts = any(re.match(r"self\.(send|broadcast|\w+_timer|\w+[.[].*)\(", ast.unparse(each)) for each in body)
             return acts or not all(isinstance(each, ast.Expr | ast.Raise) for each in body)
@@ -76,14 +84,19 @@ def leftover_named_in(message: str, parts: Parts) -> Line | None:
     return next((line for line in lines if "raise NotYet" in text_at(line) and is_leftover(line)), None)
 
 
-def listing(lines: Sequence[Line], marked: Sequence[Line] = (), ran: Collection[Line] = ()) -> Iterator[CodeLine]:
-    """Yield numbered lines and ellipses. All marks but the last are origins. Without `ran`, no line is skipped."""
+def listing(
+    lines: Sequence[Line], facts: Mapping[Line, str], marked: Line | None, ran: Collection[Line] = ()
+) -> Iterator[CodeLine]:
+    """Yield numbered lines and ellipses. A line with a fact is `marked` or an origin. Without `ran`, none is gray."""
     dedented = _dedented(lines)
     for previous, line, text in zip([*lines[:1], *lines], lines, dedented, strict=False):
         if previous.file != line.file:
             yield CodeLine(None, f"… {cell_of(line.file)}")
-        was_skipped = bool(ran) and _was_skipped(line, ran)
-        yield CodeLine(line.number, text, line in marked[-1:], was_skipped, is_origin=line in marked[:-1])
+        fact = facts.get(line, "")
+        is_marked = bool(fact) and line == marked
+        is_origin = bool(fact) and not is_marked
+        was_skipped = bool(ran) and not fact and _was_skipped(line, ran)
+        yield CodeLine(line.number, text, is_marked, was_skipped, is_origin, fact)
         following = [other for other in function_at(line) if other > line]
         if following and following[0] not in lines:
             yield CodeLine(None, "…")
@@ -118,7 +131,7 @@ def names_in(lines: Sequence[Line]) -> list[str]:
 
 def _was_skipped(line: Line, ran: Collection[Line]) -> bool:
     """Judge a line by its innermost statement, because Python never reports a `def` or a closing bracket as run."""
-    numbers = [number for statement in _enclosing(line)[-1:] for number in _extent(statement)]
+    numbers = [number for statement in enclosing_statements(line)[-1:] for number in _extent(statement)]
     return bool(numbers) and not any(Line(line.file, number) in ran for number in numbers)
 
 
@@ -126,7 +139,7 @@ def _extent(node: ast.stmt) -> range:
     return range(node.lineno, (node.end_lineno or node.lineno) + 1)
 
 
-def _enclosing(line: Line) -> list[ast.stmt]:
+def enclosing_statements(line: Line) -> list[ast.stmt]:
     """Return the statements that contain a line, the outermost first."""
     return _statements_by_line("".join(linecache.getlines(line.file))).get(line.number, [])
 

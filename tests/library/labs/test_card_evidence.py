@@ -14,6 +14,7 @@ from ds101.labs.ladders.climb import climb
 from ds101.labs.reports.card import evidence
 from ds101.labs.reports.card.evidence import shortened, step_evidence
 from ds101.labs.stages import judge_in_stages
+from ds101.world.faults import CrashPoint
 
 
 class Add(Message):
@@ -74,16 +75,98 @@ def marked(shown):
     return [line.text.strip() for line in shown.code.lines if line.is_marked]
 
 
-def test_the_event_at_the_time_that_the_headline_names_is_shown(evidence_for):
+WORDINGS = ["At 0.00 s, n1 sent no reply to the Look.", "n1 should have sent a Total → Add.", "The response is bad."]
+ECHO = "self.total += request.amount\nself.send(sender, Total(request.amount))"
+
+
+@pytest.mark.parametrize("wording", WORDINGS)
+def test_the_named_message_is_shown_whatever_the_wording(evidence_for, wording):
     def blames_the_second(example):
         """Add the amounts."""
-        for amount in 2, 3, 4:
-            example.send("n2", "n1", Add(amount), wait=1.0)
-        example.note("The total is audited.")
-        example.fail("At 1.00 s, n1 miscounted.")
+        answers = [example.send("n2", "n1", Add(amount), wait=1.0) for amount in (2, 3, 4)]
+        example.call("n1", Look())
+        example.fail(wording, about=answers[1])
 
-    shown = evidence_for("self.total += request.amount", blames_the_second)
+    shown = evidence_for(ECHO, blames_the_second)
     assert dict(shown.state)["message"] == "Add(amount=3)"
+    assert facts(shown) == {"self.send(sender, Total(request.amount))": "sent the `Total`"}
+
+
+@pytest.mark.parametrize("wording", WORDINGS)
+def test_a_failure_that_names_no_event_has_a_guess_and_no_highlight(evidence_for, wording):
+    def waits(example):
+        """Add the amounts."""
+        example.call("n1", Look())
+        example.send("n2", "n1", Add(2))
+        example.crash("n2")
+        example.fail(wording)
+
+    shown = evidence_for(ECHO, waits)
+    assert shown.code.event == "n1 received `Add` from n2"
+    assert not facts(shown)
+    assert "guess" in shown.code.guess
+
+
+@pytest.mark.parametrize(("amounts", "is_marked"), [((2,), True), ((2, 3), False)])
+def test_an_examined_message_is_blamed_only_if_it_is_the_only_one(evidence_for, amounts, is_marked):
+    def searches(example):
+        """Add the amounts."""
+        for amount in amounts:
+            example.send("n2", "n1", Add(amount))
+        example.call("n1", Look())
+        example.require(not example.sent(Total, receiver="n2"), "n1 answered.")
+
+    shown = evidence_for(ECHO, searches)
+    assert shown.code.event == "n1 received `Add` from n2"
+    assert bool(marked(shown)) is is_marked
+
+
+def test_a_second_reply_is_shown_in_place_of_its_consequence(evidence_for):
+    def calls(example):
+        """Answer once."""
+        example.expect("n1", Add(2), Total(2))
+        example.expect("n1", Look(), Total(3))
+
+    assert marked(evidence_for(f"{ECHO}\nself.send(sender, Total(9))", calls)) == ["self.send(sender, Total(9))"]
+
+
+def test_a_crash_between_two_writes_and_a_skewed_clock_are_visible(evidence_for):
+    def crashes(example):
+        """Survive a crash."""
+        example.world.skew("n1", offset=5)
+        with example.world.hold(CrashPoint("n1", "Add", "during")):
+            example.send("n2", "n1", Add(2))
+        example.restart("n1")
+        example.expect("n1", Look(), Total(2))
+
+    shown = evidence_for("self.storage['a'] = 1\nself.storage['b'] = 2", crashes)
+    assert origins(shown) == ["self.storage['a'] = 1"]
+    assert "between the writes in lines 8 and 9" in shown.code.reason
+    assert "self.storage['b'] = 2" in [line.text.strip() for line in shown.code.lines if line.was_skipped]
+    assert dict(shown.state)["(clock)"] == "set 5.00 s ahead"
+
+
+def test_the_last_write_is_the_one_that_ran_last(evidence_for):
+    loop = "for odd in 1, 0, 1:\n    if odd:\n        self.total = 1\n    else:\n        self.total = 2"
+    assert origins(evidence_for(f"{loop}\n'self.total = 3'")) == ["self.total = 1"]
+
+
+def test_a_write_through_an_alias_is_not_attributed_to_a_line(evidence_for):
+    assert not origins(evidence_for("node = self\nnode.total = self.total + 1"))
+
+
+def test_the_whole_handler_is_listed(evidence_for):
+    def answers(example):
+        """Answer."""
+        example.expect("n1", Add(1), Total(2))
+
+    body = [f"value{number} = 0" for number in range(30)]
+    shown = evidence_for("\n".join([*body, ECHO]), answers)
+    assert set(body) <= {line.text.strip() for line in shown.code.lines}
+
+
+def facts(shown):
+    return {line.text.strip(): line.fact for line in shown.code.lines if line.is_marked or line.is_origin}
 
 
 def origins(shown):
@@ -126,7 +209,7 @@ def test_an_unanswered_request_shows_the_branch_that_was_skipped(evidence_for):
         example.expect("n1", Add(1), Total)
 
     shown = evidence_for("if request.amount > 1:\n    self.send(sender, Total(1))", answers)
-    assert marked(shown) == ["if request.amount > 1:"]
+    assert not facts(shown)
     assert [line.text.strip() for line in shown.code.lines if line.was_skipped] == ["self.send(sender, Total(1))"]
     assert ("message", "Add(amount=1)") in shown.state
 
@@ -164,7 +247,7 @@ def test_an_infinite_loop_is_not_repeated(evidence_for, monkeypatch):
 
 
 def test_an_error_in_the_analysis_leaves_the_exchange(evidence_for, monkeypatch):
-    monkeypatch.setattr(evidence, "focus_of_step", lambda *_: 1 / 0)
+    monkeypatch.setattr(evidence, "focus_of", lambda *_: 1 / 0)
     shown = evidence_for("pass")
     assert shown.run[-1] == "n1: Look() → Total(amount=0)"
     assert "ZeroDivisionError" in shown.note
