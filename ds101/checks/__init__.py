@@ -22,6 +22,7 @@ What all checks share:
 
 - result.py, render.py   the result of a check, the `check` decorator, and the text and HTML reports
 - plain_steps.py         the columns and numbers of steps that a check gives as plain strings
+- related_events.py      the inputs behind a reply, and the messages that got no answer
 - wrong_reply.py         the message in a trace that carried a rejected reply
 - budget.py              the limits on the resources of a search
 

@@ -61,7 +61,15 @@ def _explain(
         _steps(violation, model, shown),
         violation,
         lambda in_page: _picture(violation, model, shown, concurrent, real_time=real_time, in_page=in_page),
+        about=[violation.operation, _blocker(violation)],
     )
+
+
+def _blocker(violation: FirstViolation) -> Operation | None:
+    """Return the operation that the violating one would have to precede, if there is one."""
+    if violation.fits_before is None or violation.fits_before == len(violation.order):
+        return None
+    return violation.order[violation.fits_before]
 
 
 def _positions_to_show(violation: FirstViolation) -> list[int]:
@@ -88,9 +96,9 @@ def _reason(violation: FirstViolation, model: Model, *, real_time: bool) -> str:
     state = model.describe(violation.states[-1])
     if violation.fits_before is None:
         return f"After the preceding operations, {state}, and no earlier state allows this reply either."
-    if violation.fits_before == len(violation.order):
+    blocker = _blocker(violation)
+    if blocker is None:
         return f"After the preceding operations, {state}. Placing it there leaves another operation with no position."
-    blocker = violation.order[violation.fits_before]
     had_ended = blocker.outcome == "ok" and blocker.ended is not None and blocker.ended < violation.operation.began
     detail = ", which ended before it began" if had_ended and real_time else ""
     return (

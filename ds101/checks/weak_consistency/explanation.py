@@ -31,7 +31,7 @@ def explain_cycle(accesses: Accesses, cycle: Contradiction, model: Model) -> Che
         bars.append(bar_of(operations[-1], model, look="bad"))
         return timeline(sorted(bars, key=lambda bar: bar.began), title="Contradictory operations", in_page=in_page)
 
-    return broken(_headline(accesses, cycle, model), columns(rows), tuple(operations), draw)
+    return broken(_headline(accesses, cycle, model), columns(rows), tuple(operations), draw, about=reversed(operations))
 
 
 def _chain(cycle: Contradiction) -> list[int]:

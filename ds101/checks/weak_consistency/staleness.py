@@ -157,6 +157,7 @@ def fresh(
         f"{counted(worst.versions, 'version')} behind.",
         evidence=measured,
         draw=lambda in_page: _picture(worst, model, in_page),
+        about=[worst.read, worst.overwritten_by],
     )
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable
 
-from ds101.history import History
+from ds101.history import History, Operation
 from ds101.labs.solution_rules.borrowed_code import BUILT_IN_LABS
 
 
@@ -23,15 +23,28 @@ def has_fixed_replies(requests: Iterable[type]) -> bool:
     return any(module.startswith(packages) or hasattr(sys.modules.get(module), "REPLIES") for module in modules)
 
 
+def wrongly_answered(history: History) -> Operation | None:
+    """Return the first call whose reply has a type that does not fit its request."""
+    for call in history:
+        allowed = _allowed_replies(call)
+        if call.outcome == "ok" and allowed and not isinstance(call.reply, allowed):
+            return call
+    return None
+
+
 def wrong_reply(history: History) -> str:
     """Describe the first reply whose type does not fit its request, or return an empty string."""
-    for call in history:
-        request = type(call.request)
-        allowed = getattr(sys.modules.get(request.__module__), "REPLIES", {}).get(request)
-        if call.outcome == "ok" and allowed and not isinstance(call.reply, allowed):
-            names = " or ".join(kind.__name__ for kind in allowed)
-            return (
-                f"The reply to {request.__name__} at {call.node} was {type(call.reply).__name__}, "
-                f"which the lab's protocol does not allow. The reply must be {names}."
-            )
-    return ""
+    call = wrongly_answered(history)
+    if call is None:
+        return ""
+    names = " or ".join(kind.__name__ for kind in _allowed_replies(call))
+    return (
+        f"The reply to {type(call.request).__name__} at {call.node} was {type(call.reply).__name__}, "
+        f"which the lab's protocol does not allow. The reply must be {names}."
+    )
+
+
+def _allowed_replies(call: Operation) -> tuple[type, ...]:
+    request = type(call.request)
+    replies: dict[type, tuple[type, ...]] = getattr(sys.modules.get(request.__module__), "REPLIES", {})
+    return replies.get(request, ())

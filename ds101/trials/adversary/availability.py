@@ -25,11 +25,11 @@ def available(run: Run) -> CheckResult:
         f"From {audit.began:.3f} s on, {join_names(audit.nodes)} were connected and had no faults. A client sent "
         f"{audit.unanswered!r} to each of them in turn, and was still waiting {waited:.0f} s later."
     )
-    responses = {
-        type(operation.reply).__name__
-        for operation in run.history
-        if operation.request == audit.unanswered and operation.began >= audit.began and operation.outcome == "ok"
-    }
+    attempts = [call for call in run.history if call.request == audit.unanswered and call.began >= audit.began]
+    responses = {type(attempt.reply).__name__ for attempt in attempts if attempt.outcome == "ok"}
     if responses:
         headline += f" It received only {join_names(sorted(responses))}. Such a response does not complete a request."
-    return replace(broken(headline, evidence=Span(0.0, audit.began + min(waited, SHOWN_SECONDS))), sentence=sentence)
+    span = Span(0.0, audit.began + min(waited, SHOWN_SECONDS))
+    # A redirect may be correct, so only an attempt that got no response identifies an event.
+    ignored = [attempt for attempt in attempts if attempt.outcome in ("info", "open") and attempt.began < span.end]
+    return replace(broken(headline, evidence=span, about=ignored[:1]), sentence=sentence)
