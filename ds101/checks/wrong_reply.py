@@ -55,13 +55,13 @@ def events_about(trace: Events, about: Iterable[Event | Operation], evidence: ob
     evidence may still name a reply.
     """
     # The events that a student sees may be relabeled, and an ID alone could belong to another run.
-    known = {(event.id, event.kind, event.node): event for event in trace.events}
+    known = {(event.id, event.kind, event.node, event.at): event for event in trace.events}
     events: list[Event | None] = []
     for subject in about:
         if isinstance(subject, Operation):
             events.append(rejected_reply(trace, subject) or _invocation(trace, subject))
         else:
-            events.append(known.get((subject.id, subject.kind, subject.node)))
+            events.append(known.get((subject.id, subject.kind, subject.node, subject.at)))
     if not events or events[0] is None:  # A related event must never be mistaken for the rejected one.
         events = [rejected_reply(trace, evidence)]
     return [event for event in events if event is not None]

@@ -5,7 +5,7 @@ import re
 import signal
 import sys
 from dataclasses import replace
-from itertools import count
+from itertools import count, pairwise
 from random import Random
 from types import FunctionType
 
@@ -90,6 +90,31 @@ def test_the_first_lead_is_the_faulty_step_with_its_state_and_lines():
     assert (report.points, report.broken, report.why_no_leads) == (before.points, before.broken, "")
     assert report.investigated() is report
     assert report.debug() is report.debugger
+
+
+def test_the_card_of_a_failure_that_names_its_event_needs_no_leads(monkeypatch):
+    def never_decreases(run):
+        for earlier, later in pairwise(run.sent(Ack)):
+            if later.body.number < earlier.body.number:
+                return broken("A number decreased.", about=[later.event, earlier.event])
+        return holds()
+
+    register(gauge_property(check=never_decreases))
+    monkeypatch.setattr(analysis, "find_leads", lambda *_: pytest.fail("The card waited for the leads."))
+    report = judge("lab96", Overwriting).investigated(leads=False)
+    shown = card_of(report).evidence
+    old, new = dict(shown.state)["number"].split(" → ")
+    assert int(new) < int(old)
+    assert [line.fact for line in shown.code.lines if line.fact] == ["sent the `Ack`"]
+    assert not shown.code.guess
+    assert report.step_for_pdb == shown.debugger.leads[0].step.number
+
+
+def test_a_lead_chooses_an_event_only_as_a_guess_without_a_highlight():
+    code = card_of(judge("lab96", Overwriting).investigated(leads=False)).evidence.code
+    assert "guess" in code.guess
+    assert "less than `self.number`" in code.guess
+    assert not any(line.is_marked or line.is_origin for line in code.lines)
 
 
 def test_no_lead_comes_after_the_span_that_shows_the_violation(brief_analysis):
