@@ -130,16 +130,22 @@ class SavedCounterexamples:
         if not self._enabled:
             return
         with suppress(OSError):
-            self._folder.mkdir(exist_ok=True)
-            _create(path, content)
+            create_saved_file(path, content)
             del _in_memory[path]
-            _create(self._folder / ".gitignore", b"*\n")
 
     def _delete(self, path: Path) -> None:
         del self._entries[path]
         if _in_memory.pop(path, None) is None and self._enabled:
             with suppress(OSError):
                 path.unlink()
+
+
+def create_saved_file(path: Path, content: bytes) -> None:
+    """Write a new file into the hidden folder, and make Git ignore that folder. This can raise `OSError`."""
+    path.parent.mkdir(exist_ok=True)
+    _create(path, content)
+    with suppress(OSError):
+        _create(path.with_name(".gitignore"), b"*\n")
 
 
 def _create(path: Path, content: bytes) -> None:

@@ -134,7 +134,7 @@ def explain_run(
     reply = rejected_reply(trace, result.evidence)
     if reply is not None and (step := trace.step_numbers.get(reply.cause or "")):
         sender = f"{reply.node} sent the rejected reply at event {step}."
-        result = replace(result, headline=f"{result.headline} {sender}")
+        result = replace(result, headline=f"{result.headline}\n{sender}")
     whole, trace = trace, relevant_part(prop, result, trace)
     with suppress(Mistake):  # A property can be checked without a lab's package.
         at_send = at_malformed_send(result, find_lab(prop.lab).field_rules, whole, classes)

@@ -10,6 +10,7 @@ from ds101.labs.reports.card.model import (
     Evidence,
     Excerpt,
     Footer,
+    News,
     PropertyRow,
     Section,
     Status,
@@ -26,13 +27,13 @@ UNREACHABLE = """() => [...document.querySelectorAll(".ds101-card, .ds101-card d
 
 def filled_with(text):
     """Return a card and a footer that have the same text everywhere."""
-    code = Excerpt(text, text, (CodeLine(7, text, is_marked=True),), text, text)
+    code = Excerpt(text, text, (CodeLine(7, text, is_marked=True, fact=text),), text, text, guess=text)
     pairs, lines = ((text, text),), (text,)
     evidence = Evidence(lines, code=code, state_caption=text, state=pairs, printed=pairs, other_leads=lines, note=text)
     rows, sections = (PropertyRow(text, Status.FAILS, text, text, text),), (Section(text, text, text),)
     card = Card(text, Status.FAILS, text, text, text, detail=text, hint=text, notes=lines, evidence=evidence)
     card = replace(card, steps=(StepRow(text, Status.FAILS),), lists_steps=True, properties=rows, sections=sections)
-    return card, Footer(text, rows, text, sections)
+    return replace(card, news=News(Status.WORKS, text[:80])), Footer(text, rows, text, sections)
 
 
 def test_markup_in_any_text_stays_text():
@@ -69,3 +70,23 @@ def test_without_scripts_a_large_state_leaves_room_for_the_code_and_the_last_pri
     spoken = page.locator(".ds101-card").aria_snapshot()
     for words in "Step 1, works: Reply", "Step 2, fails: Retry", "n1 crashes.", "Marked line":
         assert words in spoken
+
+
+@pytest.mark.browser
+def test_a_long_listing_keeps_every_highlight_and_the_state_in_view(offline_page):
+    from playwright.sync_api import expect
+
+    facts = {2: "last wrote `a`", 3: "last wrote `b`", 40: "sent the `Vote`", 59: "last wrote `c`"}
+    lines = [CodeLine(number, "work()", is_origin=number in facts, fact=facts.get(number, "")) for number in range(60)]
+    lines[40] = lines[40]._replace(is_marked=True, is_origin=False)
+    code = Excerpt("Your code", "cell", tuple(lines))
+    evidence = Evidence(("n1 crashes.",), "<svg></svg>", code, state=(("term", "2"),))
+    card = Card("Task 1", Status.FAILS, "Step 2", "Retry", "No reply came.", steps=STEPS, evidence=evidence)
+    page = offline_page(f"<!doctype html>{card_html(card)}", viewport={"width": 900, "height": 640})
+    for number, fact in facts.items():
+        line = page.get_by_role("group", name=f"Line {number} {fact.replace('`', '')}")
+        expect(line).to_be_in_viewport(ratio=0.9)
+    expect(page.get_by_text("term 2")).to_be_in_viewport(ratio=0.99)
+    expect(page.get_by_text("n1 crashes.")).to_be_hidden()
+    page.get_by_text("This run in words").click()
+    expect(page.get_by_text("n1 crashes.")).to_be_in_viewport()

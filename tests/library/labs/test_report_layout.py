@@ -27,6 +27,7 @@ from ds101.labs.stages import investigation
 
 pytestmark = pytest.mark.usefixtures("gauge", "brief_analysis")
 COMPARE = analysis._compare  # `brief_analysis` replaces this function, without which a lead has no reason.
+LISTING = 'class="ds101-card-listing'
 MISTAKE = "Gauge has no handler for <Reading>.\nAdd one."
 
 
@@ -87,18 +88,17 @@ class Interrupted(Correct):
 
 
 @pytest.mark.parametrize(("count", "line"), [(2, "  ✓ fine0, fine1  (2/2)"), (12, "  ✓ 12 properties hold  (12/12)")])
-def test_a_terminal_gets_the_cause_and_one_lead_on_one_screen(count, line, capsys, monkeypatch):
+def test_a_terminal_gets_the_cause_and_the_code_of_one_event(count, line, capsys, monkeypatch):
     monkeypatch.setattr(analysis, "_compare", COMPARE)
     register_with_passing(count)
     check("lab96", Overwriting)
     text = capsys.readouterr().out
     assert [each for each in text.splitlines() if "✓" in each] == [line]
-    assert is_in_order(text, "number decreased", "Numbers only rise.", "Hint:", "A place to look", "Also", " points")
+    assert is_in_order(text, "number decreased", "Numbers only rise.", "Hint:", "\nCode ", "\nGuesses ", " points")
     assert text.count("\nCode ") == text.count("\nWhy ") == 1
     assert "self.number = reading.number" in text
     assert "Replay:" not in text
     assert "verbose=True" in text
-    assert len(text.splitlines()) <= 40
 
 
 def test_the_verbose_report_has_everything(capsys):
@@ -119,7 +119,7 @@ def test_a_notebook_shows_a_card_with_the_debugger_and_then_the_points(outputs):
     register_with_passing(2)
     check("lab96", Overwriting)
     card, footer = outputs
-    assert is_in_order(card.html, "number decreased", "Numbers only rise.", "A place to look", ">Debugger<")
+    assert is_in_order(card.html, "number decreased", "Numbers only rise.", LISTING, ">Debugger<")
     assert "2 of 3 points" in visible(footer.html)
     assert "replay=" in footer.html
     assert "replay=" not in visible(footer.html)
@@ -132,7 +132,7 @@ def test_the_card_is_final_before_the_other_properties_are_counted(outputs, monk
     register(gauge_property(), gauge_property("fine", lambda _: holds()))
     assert check("lab96", Overwriting) == 1
     assert cards[-1][0] is outputs[0]
-    assert "A place to look" in outputs[0].html
+    assert LISTING in outputs[0].html
 
 
 def test_an_inconclusive_property_gets_the_card_if_none_is_broken(capsys):

@@ -139,7 +139,8 @@ def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(contex
     frame = cell.locator(".ds101-frame").first
     card = frame.content_frame
     expect(card.locator(".ds101-card-head")).to_contain_text("1 of 5 steps")
-    expect(card.locator(".ds101-card-marked")).to_be_in_viewport()
+    expect(card.locator(".ds101-card-news")).to_contain_text("Step 1 works. Step 2 is next.")
+    expect(card.locator(".ds101-card-line").filter(has_text="self.send(candidate")).to_be_in_viewport()
     expect(card.locator(".ds101-card-headline")).to_be_in_viewport(ratio=0.99)
     card.get_by_text("Debugger", exact=True).click()
     debugger = card.locator(".ds101-player")

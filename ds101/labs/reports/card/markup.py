@@ -12,6 +12,7 @@ PADDING = "padding:0.6em 1.2em"
 MONOSPACE = "font-family:monospace;white-space:pre-wrap"
 # An untrusted notebook removes style sheets and the tags of pictures. These styles keep a card readable there.
 INLINE_STYLES = {
+    "news": f"{PADDING};font-weight:bold",
     "head": PADDING,
     "message": PADDING,
     "block": PADDING,
