@@ -2,6 +2,8 @@
 
 - api.py                    `check` and `judge`
 - checker.py                one check: the saved counterexamples, and then the normal trials
+- old_code.py               the warning that a cell has failed or changed since it defined the solution
+- cell_definitions.py       the names that a cell defines
 - score.py                  the number that `check` returns
 - points.py                 the points of a check cell, derived from its properties
 - saved_counterexamples.py  the files in which `check` keeps its counterexamples
