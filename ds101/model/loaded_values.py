@@ -47,7 +47,8 @@ def explain_refusal(value: Any, reason: str) -> str:
     subject = f"self.{attribute} holds a value that" if attribute else "This value"
     read = _likeliest_read(node, source, attribute, caller.f_code)
     return (
-        f"{subject} can't be changed in place, because it was read from {source} or is the default of that read. "
+        f"{subject} can't be changed in place. "
+        f"It was read from {source} or is the default of that read. "
         "Wrap the read in copy.deepcopy(...), since dict(...) and list(...) copy only the outer level. "
         "To store a change, assign the value to its key again."
     ) + (f" The value was loaded in {_place_of(read)}" if read else "")

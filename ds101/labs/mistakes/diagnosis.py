@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -25,6 +26,8 @@ NO_SLIPS = Requirement("A solution follows the rules for nodes.", "Fix this mist
 # A trace shows that a handler ran, but not which of its lines did. Such a finding may be a harmless leftover.
 UNCERTAIN = (Symptom.SKIPPED, Symptom.BRANCH, Symptom.UNSENT)
 INERT = (Symptom.ANY, Symptom.SWALLOWED, Symptom.UNSENT, Symptom.UNRECOGNIZED)  # The node seems to do nothing.
+MAX_UNDIVIDED_LENGTH = 110  # A longer message from the library does not fit in a headline.
+SENTENCE_BREAK = re.compile(r"(?<=\.) (?=[A-Z])")
 
 
 class Diagnosis:
@@ -79,6 +82,7 @@ class Diagnosis:
             )
             undiagnosed = _with_warning(result, cause) if cause.symptom in UNCERTAIN else None
             return replace(explained, hint="", steps=(), draw=None, note="", undiagnosed=undiagnosed)
+        result = _with_advice_below(result)
         warning = next((finding for finding in findings if finding.symptom not in SILENT), None)
         if warning and result.brief and warning.symptom in (Symptom.SKIPPED, Symptom.BRANCH):  # It shows no notes.
             return replace(result, headline=f"{result.headline}\n{WARNING}{warning.text()}")
@@ -117,6 +121,16 @@ def naming_stale_types(lab: Lab, parts: Parts) -> Iterator[None]:
                 if finding.symptom is Symptom.CLASH and error.subject and finding.event == error.subject:
                     raise Mistake(finding.text()) from None
         raise
+
+
+def _with_advice_below(result: CheckResult) -> CheckResult:
+    """Start a new line after the first sentence of a long `Mistake`, so that a card shows the rest as its detail."""
+    crash = _crash_of(result)
+    if crash is None or crash.kind is not CrashKind.MISTAKE or len(crash.message) <= MAX_UNDIVIDED_LENGTH:
+        return result
+    first_line = crash.message.partition("\n")[0]
+    divided = SENTENCE_BREAK.sub("\n", first_line, count=1)
+    return replace(result, headline=result.headline.replace(first_line, divided))
 
 
 def _with_warning(result: CheckResult, finding: Finding) -> CheckResult:

@@ -1,4 +1,4 @@
-"""The notes that a solution uses the system clock or a generator other than `self.random`.
+"""The notes that a solution uses the system clock, a generator other than `self.random`, or the keyboard.
 
 The model checker's probes know which functions do that. They are looked up in the source here, because watching the
 calls would alter the student's run, and would miss the lines that a failing run never reaches.
@@ -29,34 +29,47 @@ from ds101.text import join_names
 PROBLEMS = {
     "clock": "Your code reads the system clock, which does not follow simulated time.",
     "random": "Your code uses a random generator that the checks do not control.",
+    "keyboard": "A breakpoint or a prompt for input does not work in a check, and it can make every property fail.",
 }
 REMEDIES = {
-    "clock": "Use the node's `self.now()`, a number of seconds, and pass it to any helper.",
+    "clock": (
+        "Measure durations in seconds with the node's `self.now()`, and pass it to any helper. "
+        "It differs between nodes, so it cannot order their events."
+    ),
     "random": "Use the node's `self.random`, as in `self.random.uniform(a, b)` or `self.random.getrandbits(64)`.",
+    "keyboard": "Remove that call. To step through a failing run, open the card's Debugger, or use `pdb=` in `check`.",
 }
 WITHOUT_NODE = "This code is not a node, so compute its result only from the values that it is given."
+WITHOUT_DEBUGGER = "Remove that call. To step through this code, call it yourself, outside the check."
 NO_PENALTY = "This note costs no points, but if a check fails, fix this first."
 Scope = Mapping[str, Any]
 
 
 def input_notes(lab: Lab, parts: Parts) -> tuple[str, ...]:
-    """Return a note for each kind of outside input that reaches more than log lines. A lab without nodes has none."""
-    if not any(prop.stages for prop in lab.properties):
-        return ()
+    """Return a note for each kind of outside input that reaches more than log lines."""
+    is_simulated = any(prop.stages for prop in lab.properties)
     remedies: dict[str, dict[SourceLocation, str]] = {}
     for part in parts.values():
         is_node = isinstance(part, type) and issubclass(part, Node)
         # A solution can have any design, and only a note depends on this. Python warned when it compiled the code.
         with suppress(Exception), warnings.catch_warnings(action="ignore"):
             for kind, location in sorted(_uses(part)):
-                remedies.setdefault(kind, {}).setdefault(location, REMEDIES[kind] if is_node else WITHOUT_NODE)
+                if is_simulated or kind == "keyboard":
+                    remedies.setdefault(kind, {}).setdefault(location, _remedy(kind, is_node=is_node))
     notes = []
     for kind, places in remedies.items():
         first, *others = places
         lines = [f"line {line}" + ("" if file == first[0] else f" of {cell_of(file)}") for file, line, _ in others]
         also = f" Change {join_names(lines)} too." if lines else ""
-        notes.append(f"{PROBLEMS[kind]}\n  {format_location(first)}\n{places[first]}{also} {NO_PENALTY}")
+        penalty = "" if kind == "keyboard" else f" {NO_PENALTY}"
+        notes.append(f"{PROBLEMS[kind]}\n  {format_location(first)}\n{places[first]}{also}{penalty}")
     return tuple(notes)
+
+
+def _remedy(kind: str, *, is_node: bool) -> str:
+    if is_node:
+        return REMEDIES[kind]
+    return WITHOUT_DEBUGGER if kind == "keyboard" else WITHOUT_NODE
 
 
 def _uses(part: Any) -> Iterator[tuple[str, SourceLocation]]:
@@ -67,11 +80,27 @@ def _uses(part: Any) -> Iterator[tuple[str, SourceLocation]]:
         for node in ast.walk(tree):
             function, parent = _resolve(node, scope), source.parents[node]
             call = parent if isinstance(parent, ast.Call) and parent.func is node else None
+            if call and isinstance(tree, ast.FunctionDef) and _waits_for_keyboard(call, scope):
+                yield "keyboard", _location(file, source, call)
             kind = kind_of_input(function, len(call.args) if call else 0)
             if not kind or (kind == "random" and _is_repeatable(function, parent, source)):
                 continue
             if isinstance(node, ast.expr) and not ends_in_logs(node, program):
-                yield kind, (file, node.lineno, getattr(source.function_of(node), "name", "<module>"))
+                yield kind, _location(file, source, node)
+
+
+def _location(file: str, source: ParsedSource, node: ast.expr) -> SourceLocation:
+    return file, node.lineno, getattr(source.function_of(node), "name", "<module>")
+
+
+def _waits_for_keyboard(call: ast.Call, scope: Scope) -> bool:
+    """Return whether a call starts a debugger or a prompt. A kernel replaces these functions, so their names decide."""
+    match call.func:
+        case ast.Name("breakpoint" | "input" as name):
+            return name not in scope
+        case ast.Name("set_trace") | ast.Attribute(ast.Name("pdb" | "ipdb"), "set_trace"):
+            return True
+    return False
 
 
 def _is_repeatable(function: Any, use: ast.AST, source: ParsedSource) -> bool:

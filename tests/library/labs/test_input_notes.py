@@ -55,6 +55,10 @@ def voter(folder, outside, inside):
         ("", "self.generator = random.Random(42)", 11, RANDOM),
         ("SHARED = random.Random(1)", "self.delay = SHARED.random()", 11, RANDOM),
         ("DELAY = random.uniform(1, 2)", "self.delay = DELAY", 7, RANDOM),
+        ("", "self.tag = time.time()", 11, "differs between nodes"),
+        ("", "breakpoint()", 11, "Debugger"),
+        ("", "import pdb; pdb.set_trace()", 11, "Debugger"),
+        ("def pause(): print(input())", "pause()", 7, "Debugger"),
     ],
 )
 def test_the_note_names_the_line_and_the_replacement(tmp_path, outside, inside, line, remedy):
@@ -79,6 +83,7 @@ def test_the_note_names_the_line_and_the_replacement(tmp_path, outside, inside, 
         ("", "clock = self.now; self.due = clock() + self.random.random()"),
         ("", "self.generator: random.Random = random.Random(self.random.random())"),
         ("", "self.shard = random.Random('key').randrange(3)"),
+        ("def input(): return 1", "self.term = input()"),
         ("def experiment(): return time.time()", "self.text = time.ctime(0)"),
     ],
 )
