@@ -15,7 +15,8 @@ from nbformat import NotebookNode
 
 from autograder.jobs import CellTest, QuestionGrade, held_for_review
 from autograder.judge.cell_tests import STUB_ERRORS, decisive_output
-from autograder.judge.interruptions import CALLS, DEFINITION, UNDEFINED, Cell, cell_problem, dependencies, global_names
+from autograder.judge.errors import UNDEFINED
+from autograder.judge.interruptions import CALLS, DEFINITION, Cell, cell_problem, dependencies, global_names
 from autograder.judge.untrusted_text import printable
 from autograder.sandbox.notebook_runner import CellRun
 

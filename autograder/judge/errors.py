@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
+
 from autograder.inside.protocol import Raised
 from autograder.judge.untrusted_text import printable, trusted_kind, trusted_location
 from ds101.errors import CrashKind, Ds101Error, HandlerStuck
 from ds101.model.crashes import RelayedError
 
 MAX_NAME = 80  # characters
+UNDEFINED = re.compile(r"NameError: name '(\w+)' is not defined")  # This is the interpreter's own wording.
 
 
 class SandboxLost(Ds101Error, RuntimeError):
@@ -41,4 +44,12 @@ def to_local_error(raised: Raised) -> RemoteError:
     return error
 
 
-__all__ = ["HandlerStuck", "ProtocolError", "RemoteError", "SandboxExited", "SandboxLost", "to_local_error"]
+__all__ = [
+    "UNDEFINED",
+    "HandlerStuck",
+    "ProtocolError",
+    "RemoteError",
+    "SandboxExited",
+    "SandboxLost",
+    "to_local_error",
+]

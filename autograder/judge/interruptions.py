@@ -22,7 +22,6 @@ BINDING = re.compile(r"^[ \t]*(?:(?:async\s+)?(?:def|class)\s+(\w+)|(\w+)\s*(?::
 DEFINITION = re.compile(r"^(?:def|class) +(\w+)", re.MULTILINE)
 MUTATION = re.compile(r"^(\w+)[.\[]", re.MULTILINE)
 INTERACTIVE = re.compile(r"(?<![\w.])(input|breakpoint|exit|quit)\(|\b(getpass|set_trace)\(")
-UNDEFINED = re.compile(r"NameError: name '(\w+)' is not defined")
 CALLS = "calls {}(), which works differently during grading"
 
 
@@ -64,7 +63,7 @@ def hold_interrupted(
         ]
         reasons += [
             f"The notebook defines {name}, but it was not defined when this check ran."
-            for name in UNDEFINED.findall(grade.text)
+            for name in grade.undefined_names
             if name in defined
         ]
         reviewed.append(held_for_review(grade, reasons[0]) if reasons else grade)

@@ -157,26 +157,26 @@ def test_review_reasons_are_recorded_and_an_untouched_lab_scores_zero_without_re
 
 
 @pytest.mark.parametrize(
-    ("earlier", "error", "report", "held"),
+    ("earlier", "error", "undefined", "held"),
     [
         ("1 / 0\ndef helper(): pass", "ZeroDivisionError", "", True),
         ("while True: pass\nhelper = 1", "KeyboardInterrupt", "", True),
         ("def helper(:", "SyntaxError", "", True),
         ("helper = input()", "", "", True),
         ("def helper(): breakpoint()", "", "", True),
-        ("%%timeit\nelsewhere = 1", "", "NameError: name 'elsewhere' is not defined", True),
-        ("def helper(): pass", "", "NameError: name 'typo' is not defined", False),
+        ("%%timeit\nelsewhere = 1", "", "elsewhere", True),
+        ("def helper(): pass", "", "typo", False),
         ("message = 'scratch'\nassert False", "AssertionError", "", False),
     ],
 )
 def test_lost_points_are_held_only_if_the_solution_depends_on_a_cell_that_failed(
-    earlier: str, error: str, report: str, held: bool
+    earlier: str, error: str, undefined: str, held: bool
 ) -> None:
     outputs = [v4.new_output("error", ename=error, evalue="", traceback=[])] if error else []
     cells = [v4.new_code_cell(earlier, outputs=outputs), v4.new_code_cell("def encode(message): helper(message)")]
     cells.append(v4.new_code_cell("check()", metadata={"nbgrader": {"grade_id": "check"}}))
     question = Question("check", "lab01", ("encode",), 4.0, 0, 1)
-    grades = [replace(fake_grade(question), points=points, text=report) for points in (1.0, 4.0)]
+    grades = [replace(fake_grade(question), points=points, undefined_names=(undefined,)) for points in (1.0, 4.0)]
     reviewed = hold_interrupted(v4.new_notebook(cells=cells), [question] * 2, grades, {})
     assert [grade.points for grade in reviewed] == [None if held else 1.0, 4.0]
 
