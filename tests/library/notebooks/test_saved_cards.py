@@ -1,0 +1,19 @@
+"""The form in which a built notebook keeps the cards of its checks."""
+
+import pytest
+from nbformat import v4
+
+from ds101.labs.reports.card.html_layout import card_html, footer_html
+from ds101.labs.reports.card.model import Card, Footer, Status
+from ds101.notebooks.saved import make_static
+
+
+@pytest.mark.parametrize(("metadata", "keeps_html"), [({"nbgrader": {}}, False), ({}, True)], ids=["lab", "chapter"])
+def test_only_a_lab_saves_its_cards_as_text(metadata, keeps_html):
+    pages = [card_html(Card("Task 1", Status.WORKS, "", "", "")), footer_html(Footer("1 point")), "<p>a table</p>"]
+    outputs = [v4.new_output("display_data", {"text/html": page, "text/plain": "text"}) for page in pages]
+    notebook = v4.new_notebook(cells=[v4.new_code_cell(outputs=outputs), v4.new_code_cell(metadata=metadata)])
+    make_static(notebook)
+    saved = [output.data for output in notebook.cells[0].outputs]
+    assert ["text/html" in data for data in saved] == [keeps_html, keeps_html, True]
+    assert all(data["text/plain"] == "text" for data in saved)
