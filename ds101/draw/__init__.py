@@ -27,7 +27,7 @@ The compact picture on a check's card:
 
 - sketch.py      `sketch`, which draws only the part of a run that a failure is about
 - sketch_moments.py, sketch_selection.py   list what happened, and choose what to show
-- sketch_mentions.py                       find what the headline of the failure refers to
+- sketch_rows.py                           group the chosen moments into rows
 - sketch_exchange.py, sketch_bars.py       draw an exchange of messages, or the clients' operations
 - sketch_canvas.py                         the shapes and labels of both
 """

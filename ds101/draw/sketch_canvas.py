@@ -74,9 +74,12 @@ class SketchCanvas(svg.SvgCanvas):
         full = full or text
         self.add("labels", markup.replace("<text", f'<text style="{style}"', 1), full if full != shown else "")
 
-    def picture(self, height: float, words: Sequence[str], omission: str) -> Picture:
-        """Finish the sketch with a line that says what it omits, if anything."""
-        lines = [truncate(plain(line), MAX_LINE_LENGTH) for line in words]
+    def picture(self, height: float, words: Sequence[str], clocks: Sequence[str], omission: str) -> Picture:
+        """Finish the sketch with notes about skewed clocks and about what it omits, if there are any."""
+        lines = [truncate(plain(line), MAX_LINE_LENGTH) for line in (*words, *clocks)]
+        for note in clocks:
+            height += LINE_HEIGHT + 2
+            self.label(complex(0, height - 4), note, AMBER)
         if omission:
             height += LINE_HEIGHT + 2
             lines.append(f"Not shown: {omission}")
@@ -125,6 +128,8 @@ def call_lines(text: str, width: float) -> list[str]:
     for form in (text, without_names(text)):
         if label_width(form) <= width:
             return [form]
+    if " → " not in text:
+        return [without_names(text)]
     parts = text.rpartition(" → ")[::2]
     request, reply = (part if label_width(f"→ {part}") <= width else without_names(part) for part in parts)
     return [request, fit(f"→ {reply}", width - _extra_width(f"→ {reply}", bold=True), FONT)]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from itertools import pairwise
 
 from ds101.draw import svg
@@ -23,10 +23,11 @@ from ds101.draw.sketch_canvas import (
     message_lines,
     without_names,
 )
-from ds101.draw.sketch_moments import FATES, FAULTS, Moment, sides_of
-from ds101.draw.sketch_selection import Row, Selection, is_rejection, lanes_of
+from ds101.draw.sketch_moments import FATES, FAULTS, Moment, clock_notes, sides_of
+from ds101.draw.sketch_rows import Row, lanes_of
+from ds101.draw.sketch_selection import Selection, is_rejection
 from ds101.draw.text_format import fit, wrap
-from ds101.event import Event, by_number
+from ds101.event import Event, Events, by_number
 from ds101.event_pairs import fault_intervals
 from ds101.text import counted, join_names, truncate
 
@@ -34,19 +35,22 @@ TOP = 18  # The height of the lanes' names.
 NOTE_HEIGHT = 20
 MAX_MESSAGE_LENGTH = 140  # characters
 FEW_LANES = 3  # A cluster of this size is drawn with its idle nodes.
+LONG_WAIT = 0.1  # Rows that span this many seconds are labeled with their times.
 PLURAL_VERBS = {"starts": "start", "crashes": "crash", "restarts": "restart"}
 
 
 class ExchangeSketch:
     """A painter that draws the rows of a selection from top to bottom."""
 
-    def __init__(self, selection: Selection, nodes: Sequence[str], *, shows_time: bool) -> None:
+    def __init__(self, selection: Selection, trace: Events, terms: Collection[str]) -> None:
+        self.terms = terms  # The fields that a shortened label keeps.
         self.selection = selection
         self.canvas = SketchCanvas()
         self.shown = [moment for row in selection.rows for moment in row]
+        shows_time = trace.timed and self._has_wait()
         self.times = [f"{row[0].event.at:.3f} s" if shows_time else "" for row in selection.rows]
         self.left = 2 + max(map(label_width, self.times))
-        lanes = self._ordered(lanes_of(selection.rows).union(nodes if len(nodes) <= FEW_LANES else ()))
+        lanes = self._ordered(lanes_of(selection.rows).union(trace.nodes if len(trace.nodes) <= FEW_LANES else ()))
         # The outer lanes are close to the edges, so that most labels fit between two lanes.
         width = WIDTH - self.left
         margin = min(max([FONT, *map(label_width, lanes)]) / 2 + 8, width / max(2 * len(lanes), 1))
@@ -56,6 +60,10 @@ class ExchangeSketch:
         self.y: dict[str, float] = {}  # By the ID of each event that has been drawn.
         self.bottom: float = TOP
         self.slant = max(6, min(22, HEIGHT / len(selection.rows) - 32))
+
+    def _has_wait(self) -> bool:
+        times = [moment.event.at for moment in self.shown]
+        return max(times) - min(times) >= LONG_WAIT or any(moment.kind in ("fire", "info") for moment in self.shown)
 
     def _ordered(self, lanes: Iterable[str]) -> list[str]:
         """Put the clients first, and keep each side of the last partition together."""
@@ -89,7 +97,7 @@ class ExchangeSketch:
             if each.kind not in ("heal", "restart", "resume")
         )
         omission = ", ".join(counted(count, noun) for noun, count in omitted.items())
-        return self.canvas.picture(self.bottom, words, omission)
+        return self.canvas.picture(self.bottom, words, clock_notes(self.selection.moments, self.shown), omission)
 
     def _color(self, row: Row) -> str:
         if self.selection.wrong in row or row[0].kind in ("error", "info", "fail"):
@@ -120,7 +128,7 @@ class ExchangeSketch:
         if self.selection.wrong in row:
             suffix += " ✗"
         room = WIDTH - self.left - label_width(suffix) - 4
-        lines = message_lines(first, room, self.selection.lines_for(row), self.selection.terms)
+        lines = message_lines(first, room, self.selection.lines_for(row), self.terms)
         lines[-1] += suffix
         ends = [self.x[lane] for moment in row for lane in moment.lanes]
         self._write((min(ends) + max(ends)) / 2, lines, self._color(row), first.tooltip + suffix, 0.5)
@@ -181,7 +189,8 @@ class ExchangeSketch:
         is_call = moment.kind == "invoke"
         prefix = f"To {moment.callee}" if moment.callee else moment.event.node
         prefix += f" ({len(row)} times)" if len(row) > 1 else ""
-        text = f"{prefix}: {moment.text}" if is_call else moment.text + ", then healed" * (len(row) > 1)
+        call = moment.event.detail if moment.reply in self.selection.probes else moment.text
+        text = f"{prefix}: {call}" if is_call else moment.text + ", then healed" * (len(row) > 1)
         lines = (
             call_lines(text, WIDTH - self.left - 8) if is_call else wrap(text, WIDTH - self.left - 8, FONT, 2, "bold")
         )

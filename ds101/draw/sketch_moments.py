@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -15,6 +17,8 @@ FAULTS = ("crash", "restart", "pause", "resume", "skew", *GLOBAL_KINDS)
 FATES = {"drop": " lost", "send": " in flight"}
 MAX_VALUE_LENGTH = 400  # characters
 MAX_TOOLTIP_LENGTH = 2_000
+MAX_CLOCKS = 5
+VALUE = re.compile(r"\b\w+=[\w.-]+|(?<!\w)'[^']*'")
 
 
 @dataclass(eq=False)
@@ -55,6 +59,20 @@ class Moment:
     def is_message(self) -> bool:
         return self.kind in ("send", "deliver", "drop")
 
+    @property
+    def is_with_client(self) -> bool:
+        return "." in self.event.src + self.event.dst
+
+    @property
+    def beginning(self) -> int:
+        """The index of a message's send, or else of the event itself."""
+        return self.departure if self.is_message else self.position
+
+    @cached_property
+    def values(self) -> set[str]:
+        """The strings and the simple fields, such as `term=3`."""
+        return set(VALUE.findall(self.text))
+
     @cached_property
     def lanes(self) -> tuple[str, ...]:
         """The sender and the receiver of a message, or else the node, if there is one."""
@@ -77,8 +95,28 @@ class Moment:
         return truncate(f"{self.event.type}({fields})" if "…" in self.text else self.text, MAX_TOOLTIP_LENGTH)
 
 
-def moments_of(trace: Events) -> dict[str, Moment]:
-    """Return the moments of a run in order, by the ID of each one's event."""
+@dataclass(frozen=True)
+class Subject:
+    """The moments that a sketch must show.
+
+    Attributes:
+        about: The moments that the failure names, beginning with the one that broke the rule.
+        focus: The moment to circle, whose handler the reader is looking at.
+        wrong: The message that a check rejected, which gets the cross.
+    """
+
+    about: list[Moment]
+    focus: Moment | None
+    wrong: Moment | None
+
+    @property
+    def moments(self) -> list[Moment]:
+        """All of them, beginning with the one whose causes explain the failure best."""
+        return list(dict.fromkeys(filter(None, (self.wrong, self.focus, *self.about))))
+
+
+def moments_of(trace: Events, named: Collection[str]) -> dict[str, Moment]:
+    """Return the moments of a run in order, by the ID of each one's event. A minor event counts only if it is named."""
     events = trace.events
     positions = {event.id: position for position, event in enumerate(events)}
     ended = {event.cause for event in events if event.kind in ("deliver", "drop")}
@@ -88,12 +126,8 @@ def moments_of(trace: Events) -> dict[str, Moment]:
     received: dict[str, Moment] = {}  # The latest delivery to each node or client.
     calls: dict[str, Moment] = {}  # By the address that the reply goes to.
     for position, event in enumerate(events):
-        if event.kind in ("set", "cancel", "change", "print") or event.id in ended:
+        if event.id in ended or (_is_minor(event, failed) and event.id not in named):
             continue
-        if event.kind == "heal" and event.detail in INVISIBLE_FAULTS:
-            continue
-        if event.kind == "crash" and event.node in failed and not event.is_injected_crash:
-            continue  # The exception is drawn instead.
         departure = (
             positions.get(event.cause or "", position) if event.kind in ("deliver", "drop", "fire") else position
         )
@@ -122,6 +156,27 @@ def moments_of(trace: Events) -> dict[str, Moment]:
     return moments
 
 
+def _is_minor(event: Event, failed_nodes: Collection[str]) -> bool:
+    if event.kind == "heal":
+        return event.detail in INVISIBLE_FAULTS
+    if event.kind == "crash":  # The exception is drawn instead.
+        return event.node in failed_nodes and not event.is_injected_crash
+    return event.kind in ("set", "cancel", "change", "print")
+
+
+def moment_for(event_id: str, trace: Events, moments: dict[str, Moment]) -> Moment | None:
+    """Return the moment that stands for an event, such as the delivery or the loss that followed a send."""
+    if event_id in moments or not event_id:
+        return moments.get(event_id)
+    for event in trace.events:
+        if event.cause == event_id and event.kind in ("deliver", "drop"):
+            return moments.get(event.id)
+        if event.id == event_id and event.kind == "ok":
+            call = moments.get(event.cause or "")
+            return call.outcome if call else None
+    return None
+
+
 def _note(event: Event, healed_link: Event | None) -> str:
     step = Step(event.node, event, 0, earlier=healed_link)
     if event.kind in GLOBAL_KINDS:
@@ -130,7 +185,33 @@ def _note(event: Event, healed_link: Event | None) -> str:
         return f"crashes {event.crash_point}".strip()
     if event.kind in ("ok", "error"):
         return event.detail.strip().rpartition("\n")[2]
+    if event.kind in ("set", "cancel"):
+        return f"{event.kind}s {call_text(event.type, event.body)}"
+    if event.kind == "skew":
+        return f"clock is {_skew(event)}"
     return describe_event(event, step)
+
+
+def _skew(event: Event) -> str:
+    offset = event.body.get("offset", 0)
+    rate = event.body.get("rate", 1)
+    parts = []
+    if offset:
+        parts.append(f"{duration(abs(offset))} {'ahead' if offset > 0 else 'behind'}")
+    if rate != 1:
+        parts.append(f"{100 * abs(rate - 1):.3g}% {'fast' if rate > 1 else 'slow'}")
+    return " and ".join(parts) or "correct"
+
+
+def clock_notes(moments: Iterable[Moment], shown: Collection[Moment]) -> list[str]:
+    """Describe the latest changes of clocks that precede the end of a sketch, except those that have a row."""
+    end = max((moment.outcome or moment).position for moment in shown)
+    notes = []
+    for moment in moments:
+        if moment.kind == "skew" and moment.position < end and moment not in shown:
+            since = f" from {moment.event.at:.3f} s" if moment.event.at else ""
+            notes.append(f"{moment.event.node}'s {moment.note}{since}.")
+    return notes[-MAX_CLOCKS:]
 
 
 def sides_of(event: Event) -> dict[str, int]:

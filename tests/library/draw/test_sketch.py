@@ -36,6 +36,13 @@ class Run:
         self.add("ok" if reply else "info", "c1", invoked, detail=f"{reply}()" if reply else "no reply")
         return received
 
+    def stale_read(self):
+        """Add a write and a read that misses it, and return the read's delivery and its operation."""
+        self.call("Write", "Done", key="x")
+        began = len(self.events)
+        received = self.call("Read", "Missing", key="x")
+        return received, Operation("c1", "n1", None, began, self.events[-1].at, "ok")
+
     def heartbeats(self, count):
         fired = None
         for number in range(count):
@@ -62,7 +69,7 @@ def test_an_empty_run_has_no_sketch(run):
 
 def test_the_focus_is_circled_and_only_the_wrong_reply_is_red(run):
     focus = run.call("Write", "Done", key="x")
-    picture = run.sketch(focus=focus, wrong=run.last_send)
+    picture = run.sketch(timed=False, focus=focus, wrong=run.last_send)
     assert picture.text == ("c1 → n1: Write(key='x')", "n1 → c1: Done() ✗")
     assert [text for text, label in labels(picture).items() if "--d-bad" in label.get("style")] == ["Done() ✗"]
     assert picture.svg.count("d-focus") == 1
@@ -76,14 +83,17 @@ def test_polling_and_heartbeats_hide_neither_an_update_nor_a_fault(run):
     run.heartbeats(200)
     for number in range(20):
         focus = run.call("Look", "Items", number=number)
-    picture = run.sketch(focus=focus, headline="n1 still has 'bread'.")
+    picture = run.sketch(focus=focus)
     assert {"To n1: Remove(item='bread') → Done()", "crashes and restarts"} <= labels(picture).keys()
     assert picture.text[-1].startswith("Not shown:")
     assert float(ET.fromstring(picture.svg).get("height")) < 270
 
 
-def test_the_message_that_the_headline_names_is_found_among_many(run):
-    picture = run.sketch(timed=False, focus=run.heartbeats(100), headline="n1 sent Beat(number=17) too early.")
+def test_a_named_message_is_found_among_many_whatever_the_headline_says(run):
+    focus = run.heartbeats(100)
+    about = [next(event.id for event in run.events if event.body == {"number": 17})]
+    picture = run.sketch(timed=False, focus=focus, about=about)
+    assert picture.text == run.sketch(timed=False, focus=focus, about=about, headline="n1 sent Beat(number=3).").text
     assert "n1 → n7: Beat(number=17)" in picture.text
 
 
@@ -95,7 +105,7 @@ def test_a_span_ends_the_picture(run):
 @pytest.mark.parametrize(("timed", "last"), [(True, "3.000 s  c1: no reply in 3.00 s"), (False, "c1: no reply")])
 def test_a_missing_reply_is_drawn_with_its_time_if_the_run_has_a_clock(run, timed, last):
     run.call("Read", None)
-    assert run.sketch(timed, headline="There was no reply within 3 s.").text[-1] == last
+    assert run.sketch(timed).text[-1] == last
 
 
 def test_a_lost_broadcast_takes_one_row(run):
@@ -113,7 +123,7 @@ def test_a_lost_broadcast_takes_one_row(run):
 def test_an_exception_is_drawn_with_its_message(run):
     run.add("error", "n1", run.message("n2", "n1", "Kept"), detail="KeyError: 'x'")
     run.heartbeats(30)
-    assert run.sketch().text[:-1] == ("n2 → n1: Kept()", "n1: KeyError: 'x'")
+    assert run.sketch(timed=False).text[:-1] == ("n2 → n1: Kept()", "n1: KeyError: 'x'")
 
 
 def test_a_shortened_rejection_keeps_its_verdict_and_has_a_tooltip(run):
@@ -141,12 +151,14 @@ def test_values_stay_text_and_the_sanitizer_removes_nothing(run):
 
 
 def test_both_votes_of_a_double_vote_are_kept(run):
+    votes = []
     for candidate in ("n2", "n3"):
         run.message("n1", candidate, "Vote", term=3)
+        votes.append(run.last_send)
         run.heartbeats(20)
     for number in range(10):
         run.message("n1", "n4", "Vote", term=4 + number)
-    picture = run.sketch(timed=False, headline="n1 voted for n2 and for n3 in term 3.")
+    picture = run.sketch(timed=False, about=votes[::-1])
     assert {"n1 → n2: Vote(term=3)", "n1 → n3: Vote(term=3)"} <= set(picture.text)
 
 
@@ -163,7 +175,7 @@ def test_other_requests_are_counted_and_keep_their_replies(run):
     focus = run.call("Look", "Total")
     run.call("Enter", "Admitted")
     del run.events[-2:]
-    text = run.sketch(focus=focus, headline="n1 accepted Enter().").text
+    text = run.sketch(timed=False, focus=focus).text
     assert {"To n1 (2 times): Count(amount=5) → Done()", "To n1: Enter() → Admitted() in flight"} <= set(text)
     assert text[-1] == f"Not shown: {10 - str(text).count('amount=1')} requests"
 
@@ -172,16 +184,70 @@ def test_a_short_run_is_complete_except_for_the_links_of_other_nodes(run):
     run.add("link", body={"fault": "link1", "a": "n9", "b": "any node", "loss": 0.5})
     for _ in range(8):
         run.message("n1", "n2", "Beat")
-    assert run.sketch().text == (*["n1 → n2: Beat()"] * 8, "Not shown: 1 fault")
+    assert run.sketch(timed=False).text == (*["n1 → n2: Beat()"] * 8, "Not shown: 1 fault")
 
 
-def test_the_retries_and_the_verdict_of_a_headline_are_shown(run):
-    for _ in range(3):
-        run.message("n1", "n2", "Forward", run.add("fire", "n1", type="Retry"), id=1)
-    run.add("log", "n1", run.add("fire", "n1", type="Silence"), detail="verdict: suspect n2")
-    focus = run.heartbeats(30)
-    assert str(run.sketch(headline="n1 sent a Forward in 3 attempts.").text).count("Forward") == 3
-    assert "Silence fires" in labels(run.sketch(focus=focus, headline="n1 should have suspected n2 later."))
+@pytest.mark.parametrize("as_bars", [False, True])
+@pytest.mark.parametrize(
+    ("kind", "fields", "expected"),
+    [
+        ("log", {"detail": "verdict: suspect n2"}, "verdict: suspect n2"),
+        ("set", {"type": "Retry"}, "sets Retry()"),
+        ("cancel", {"type": "Retry"}, "cancels Retry()"),
+        ("change", {"body": {"term": ["1", "2"]}}, "term 1 → 2"),
+        ("send", {"type": "Vote", "src": "n1", "dst": "n2"}, "Vote()"),
+    ],
+)
+def test_a_named_event_of_any_kind_is_shown(run, as_bars, kind, fields, expected):
+    named = run.add(kind, "n1", **fields)
+    run.heartbeats(30)
+    focus, operation = run.stale_read()
+    picture = run.sketch(focus=focus, about=[run.last_send, named], evidence=operation if as_bars else Span(0, 1))
+    assert expected in str(picture.text)
+    assert ("time" in labels(picture)) is as_bars
+    assert picture.svg.count("d-focus") == 1
+
+
+@pytest.mark.parametrize("as_bars", [False, True])
+def test_a_skewed_clock_and_a_crash_in_a_handler_are_never_crowded_out(run, as_bars):
+    run.add("skew", "n1", body={"offset": 5, "rate": 1.1})
+    for point in (" during Put, after storing 'x'", "", "", "", ""):
+        run.add("crash", "n1", detail=f"SIGKILL{point}")
+        run.add("restart", "n1")
+    focus, operation = run.stale_read()
+    picture = run.sketch(focus=focus, evidence=operation if as_bars else None)
+    for lines in (picture.text, labels(picture)):
+        assert "n1's clock is 5.00 s ahead and 10% fast." in lines
+        assert "crashes during Put, after storing 'x'" in " ".join(lines)
+
+
+@pytest.mark.parametrize("missing", range(1, 7))
+def test_the_cross_never_moves_to_an_earlier_call_if_the_run_ends_early(run, missing):
+    _, operation = run.stale_read()
+    del run.events[-missing:]
+    crossed = [line for line in run.sketch(evidence=operation).text if "✗" in line]
+    has_reply = missing <= 2
+    assert ["Missing()" in line for line in crossed] == [True] * has_reply
+
+
+def test_a_lost_message_keeps_its_cross_and_shares_it_with_no_other(run):
+    fired = run.add("fire", "n1", type="Tick")
+    for node in ("n2", "n3"):
+        run.message("n1", node, "Beat", fired, "drop")
+    assert run.sketch(timed=False, wrong=run.last_send).text[1:] == ("n1 → n2: Beat() lost", "n1 → n3: Beat() lost ✗")
+
+
+def test_the_queries_of_a_harness_are_shown_only_if_they_are_named(run):
+    post = run.message("n1", "n2", "Post", run.call("say", "reply", text="One"))
+    run.call("screen query", "reply")
+    assert run.sketch(timed=False, about=[post]).text == ("c1 → n1: say(text='One')", "n1 → n2: Post()")
+    assert "screen query()" in labels(run.sketch(about=[run.last_send]))
+
+
+def test_only_a_named_event_is_said_to_have_no_answer(run):
+    ignored = run.message("n2", "n1", "Ask")
+    assert run.sketch(focus=ignored, about=[ignored]).text == ("n2 → n1: Ask()", "n1 sends nothing")
+    assert run.sketch(focus=ignored).text == ("n2 → n1: Ask()",)
 
 
 def test_a_fault_of_several_nodes_has_a_plural_verb(run):
