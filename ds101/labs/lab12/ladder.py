@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from ds101.event import Event
+from ds101.labs.lab12.analysis import about_message, about_term, describe_message, last_timer_event
 from ds101.labs.lab12.given import LOGS, Heartbeat, HeartbeatReply, RequestVote, Vote
 from ds101.labs.lab12.harness import EVENTS, FAST, whole_cluster
 from ds101.labs.lab12.scenarios import RECOVERY_TIMEOUTS
 from ds101.labs.ladders import Example, Ladder, Peer
-from ds101.labs.ladders.example import ROUND_TRIP, shown
+from ds101.labs.ladders.example import ROUND_TRIP, Sent
+from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import with_settings, with_stub_handlers
 from ds101.model.messages import Message
@@ -28,6 +30,10 @@ MIN_TIMEOUT, MAX_TIMEOUT, INTERVAL = 1.0, 2.0, 0.1
 TIMING = {"ELECTION_TIMEOUT": (MIN_TIMEOUT, MAX_TIMEOUT), "HEARTBEAT_INTERVAL": INTERVAL}
 ELECTION_DEADLINE = 2 * MAX_TIMEOUT + INTERVAL
 MAX_REJECTIONS = 2  # More lines would push the rest of an example out of its report.
+WRITE_ORDER_HINT = (
+    "Store the term and the vote in one assignment. With two, write the term first: if the vote is cleared first, a "
+    "crash between the writes leaves the old term without its vote."
+)
 
 
 def run_until(example: Example, find: Callable[[], T], timeout: Seconds, every: Seconds = INTERVAL) -> T:
@@ -43,6 +49,29 @@ def deliver(example: Example, sender: str, message: Message, wait: Seconds = ROU
     answers = example.send(sender, "n1", message, wait=wait, resent=False)
     replies = [shown(answer) for answer in answers if isinstance(answer, HeartbeatReply)]
     example.lines[-1] = " → ".join([f"{sender} → n1: {shown(message)}", *replies[:1]])
+
+
+def deliveries(example: Example, kind: type[Message] | None = None) -> list[Event]:
+    """Return the events in which n1 has received a message of this type, or of any type."""
+    arrivals = [event for event in example.world.trace if (event.kind, event.node) == ("deliver", "n1")]
+    return [event for event in arrivals if kind is None or event.type == kind.__name__]
+
+
+def reject(example: Example, sent: Sent[Any], problem: str, hint: str = "") -> NoReturn:
+    """End the step because of a wrong message."""
+    example.fail(problem, about=about_message(example.world.trace.events, sent.event), hint=hint)
+
+
+def latest_send(example: Example, message: Message) -> Sent[Any]:
+    """Return n1's latest send of a message."""
+    return [sent for sent in example.sent(type(message), sender="n1") if sent.message == message][-1]
+
+
+def _timer_event(example: Example, timer: str, since: Seconds | None = None) -> Event | None:
+    """Return what last happened to a timer of n1, by default since the latest message arrived."""
+    if since is None:
+        since = max((event.at for event in deliveries(example)), default=0.0)
+    return last_timer_event(example.world.trace.events, "n1", timer, since, example.world.now)
 
 
 def note_rejections(example: Example, kind: type[Message], mark: int = 0) -> list[str]:
@@ -67,25 +96,34 @@ def _abbreviated(event: Event) -> str:
     return f"{event.type}({', '.join(fields)})"
 
 
-def require_no_election(example: Example, mark: int, reason: str) -> None:
-    """Require that n1 has started no election after this position in the trace. A pre-vote does not count."""
+def require_no_election(example: Example, mark: int, kind: type[Message], reason: str) -> None:
+    """Require that the messages of a type have kept n1 from campaigning after `mark`. A pre-vote does not count."""
     for sent in example.sent(RequestVote, sender="n1", after=mark, resent=False):
-        example.require(
-            type(sent.message) is not RequestVote,
-            f"n1 started an election for term {sent.message.term} less than {duration(MIN_TIMEOUT)}, the "
-            f"minimum election timeout, after {reason}.",
-        )
+        if type(sent.message) is RequestVote:
+            earlier = [event for event in deliveries(example, kind) if event.at <= sent.at]
+            example.fail(
+                f"n1 started an election for term {sent.message.term} less than {duration(MIN_TIMEOUT)}, the "
+                f"minimum election timeout, after {reason}.",
+                about=[*earlier[-1:], sent],
+            )
 
 
-def require_sent_to_all(example: Example, kind: type[Message], mark: int, timeout: Seconds, when: str) -> None:
-    """Wait until n1 has sent this type of message to each of its peers."""
+def require_sent_to_all(
+    example: Example, kind: type[Message], mark: int, timeout: Seconds, when: str, timer: str = ""
+) -> None:
+    """Wait until n1 has sent this type of message to each of its peers, because of this timer or else a vote."""
 
     def missed() -> list[str]:
         receivers = {sent.receiver for sent in example.sent(kind, sender="n1", after=mark)}
         return [node for node in example.world.nodes if node not in ("n1", *receivers)]
 
     if not run_until(example, lambda: not missed(), timeout):
-        example.fail(f"n1 should have sent {kind.__name__} to {join_names(missed())} {when}.")
+        handler = _timer_event(example, timer) if timer else deliveries(example, Vote)[-1:]
+        rivals = deliveries(example, kind)[-1:]  # Such a message may have made n1 give up.
+        example.fail(
+            f"n1 sent no {kind.__name__} to {join_names(missed(), 'or')}. It should have sent one {when}.",
+            about=[handler, rivals],
+        )
     example.note(f"n1 sends {kind.__name__} to all of its peers.")
 
 
@@ -95,7 +133,7 @@ def require_heartbeats(example: Example, kind: type[Message]) -> None:
     for _ in range(2):
         if example.world.now - elected < MIN_TIMEOUT / 4:
             when = f"again within {duration(MIN_TIMEOUT)}, the minimum election timeout"
-            require_sent_to_all(example, kind, example.mark(), MIN_TIMEOUT, when)
+            require_sent_to_all(example, kind, example.mark(), MIN_TIMEOUT, when, "HeartbeatDue")
 
 
 def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> RequestVote:
@@ -110,9 +148,12 @@ def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> Re
     if not found:
         copies = requests(resent=True)
         outcome = f"only repeated its RequestVote for term {copies[-1].term}" if copies else "sent no RequestVote"
-        example.fail(f"n1 heard from no leader for {duration(timeout)}, but it {outcome}.")
+        example.fail(
+            f"n1 heard from no leader for {duration(timeout)}, but it {outcome}.",
+            about=_timer_event(example, "ElectionTimeout"),
+        )
     example.note(f"n1 starts an election: {found[0]!r}")
-    require_sent_to_all(example, RequestVote, mark, INTERVAL, "too")
+    require_sent_to_all(example, RequestVote, mark, INTERVAL, "to every peer", "ElectionTimeout")
     example.lines.pop()  # The line before it says enough.
     return found[0]
 
@@ -124,28 +165,52 @@ def send_votes(example: Example, votes: Sequence[tuple[str, Vote]], heartbeat: t
     mark = example.mark()
     for voter, vote in votes:
         early = example.sent(heartbeat, sender="n1", after=mark)
-        example.require(not early, f"n1 sent {heartbeat.__name__} before {majority}.")
+        example.require(not early, f"n1 sent {heartbeat.__name__} before {majority}.", about=early[:1])
         example.send(voter, "n1", vote, wait=INTERVAL)
     require_sent_to_all(example, heartbeat, mark, 0.0, f"as soon as {majority}")
 
 
-def request_vote(example: Example, candidate: str, voter: str, request: RequestVote) -> list[Vote]:
+def request_vote(example: Example, candidate: str, voter: str, request: RequestVote) -> list[Sent[Vote]]:
     """Request a vote, and return the replies that grant it. A voter may refuse by staying silent."""
     mark = example.mark()
     example.send(candidate, voter, request, wait=INTERVAL, resent=False)
     # A voter may repeat an earlier vote at any time, even in reply to a request that it refuses.
-    answers = [sent.message for sent in example.sent(Vote, sender=voter, receiver=candidate, after=mark, resent=False)]
-    return [answer for answer in answers if type(answer) is Vote and answer.granted]
+    answers = example.sent(Vote, sender=voter, receiver=candidate, after=mark, resent=False)
+    return [sent for sent in answers if type(sent.message) is Vote and sent.message.granted]
 
 
-def expect_vote(example: Example, candidate: str, voter: str, request: RequestVote, refusal: str = "") -> None:
+def expect_vote(
+    example: Example, candidate: str, voter: str, request: RequestVote, refusal: str = "", *, hint: str = ""
+) -> None:
     """Request a vote, which must be granted unless `refusal` gives a reason not to."""
+    mark = example.mark()
     granted = request_vote(example, candidate, voter, request)
-    if refusal:
-        example.require(not granted, f"{voter} voted for {candidate}, although {refusal}.")
-    else:
-        vote = Vote(request.term, True)
-        example.require(vote in granted, f"{voter} should have sent {vote!r} to {candidate}.")
+    vote = Vote(request.term, True)
+    if refusal and granted:
+        reject(example, granted[0], f"{voter} voted for {candidate}, although {refusal}.", hint)
+    if refusal or any(sent.message == vote for sent in granted):
+        return
+    reason = f"{candidate} was the first eligible candidate in term {request.term}."
+    for sent in example.sent(Vote, sender=voter, receiver=candidate, after=mark):
+        if sent.message != vote:
+            reject(example, sent, f"{mismatch(voter, sent.message, vote)}\n{reason}")
+    example.fail(f"{mismatch(voter, None, vote, to=request)}\n{reason}", about=request)
+
+
+def expect_request(example: Example, request: RequestVote, expected: RequestVote) -> None:
+    """Require that the request with which n1 has started an election is this one."""
+    if request != expected:
+        reject(example, latest_send(example, request), mismatch("n1", request, expected))
+
+
+def require_stepped_down(example: Example, heartbeats: Sequence[Sent[Any]], kind: type[Message], term: int) -> None:
+    """Require that n1 has sent no heartbeats since a message of this type told it of a higher term."""
+    if heartbeats and (send := heartbeats[0].event):
+        source = next(event for event in deliveries(example, kind) if event.body["term"] == term)
+        example.fail(
+            f"n1 {describe_message(send)} after it had {describe_message(source)}. It should have stepped down.",
+            about=about_term(send, source, sent_term=0),
+        )
 
 
 def crash_after_first_write(example: Example, sender: str, receiver: str, message: Message) -> None:
@@ -166,8 +231,8 @@ def _request(candidate: str, term: int) -> RequestVote:
     return RequestVote(term, LOGS[candidate].index, LOGS[candidate].term)
 
 
-def _ask(example: Example, candidate: str, term: int, refusal: str = "", *, voter: str = "n2") -> None:
-    expect_vote(example, candidate, voter, _request(candidate, term), refusal)
+def _ask(example: Example, candidate: str, term: int, refusal: str = "", *, voter: str = "n2", hint: str = "") -> None:
+    expect_vote(example, candidate, voter, _request(candidate, term), refusal, hint=hint)
 
 
 # Task 1
@@ -239,7 +304,7 @@ def survives_restart(example: Example) -> None:
     example.restart("n2")
     _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crash")
     crash_after_first_write(example, "n3", "n2", _request("n3", 4))
-    _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crashes")
+    _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crashes", hint=WRITE_ORDER_HINT)
     example.begin()
     request_vote(example, "n3", "n2", _request("n3", 7))
     if example.sent(Vote):  # A voter that refuses silently may forget the term.
@@ -253,8 +318,7 @@ CANDIDATE_LADDER = Ladder("Candidate", nodes=partial(_among_peers, "Candidate", 
 
 
 def _expect_election(example: Example, term: int) -> None:
-    expected = _request("n1", term)
-    example.require(await_election(example) == expected, f"The request should have been {expected!r}.")
+    expect_request(example, await_election(example), _request("n1", term))
 
 
 def _win(example: Example) -> None:
@@ -262,8 +326,9 @@ def _win(example: Example) -> None:
     _expect_election(example, 3)
     _, *voters = node_names(len(example.world.nodes) // 2 + 1)
     send_votes(example, [(voter, Vote(3, True)) for voter in voters], Heartbeat)
-    terms = {sent.message.term for sent in example.sent(Heartbeat)}
-    example.require(terms == {3}, "The heartbeats should have carried term 3, which n1 has won.")
+    for sent in example.sent(Heartbeat):
+        if sent.message.term != 3:
+            reject(example, sent, mismatch("n1", sent.message, Heartbeat(3)))
 
 
 @CANDIDATE_LADDER.step
@@ -293,7 +358,7 @@ def resets_timer(example: Example) -> None:
     _expect_election(example, 4)
     mark = example.mark()
     for term in range(5, 11):
-        require_no_election(example, mark, "it had granted a vote")
+        require_no_election(example, mark, RequestVote, "it had granted a vote")
         _ask(example, "n4", term, voter="n1")
         example.wait(0.7 * MIN_TIMEOUT)
     example.begin()
@@ -301,7 +366,10 @@ def resets_timer(example: Example) -> None:
         example.send("n3", "n1", _request("n3", 3), wait=0.5)
         if example.sent(RequestVote, sender="n1"):
             return
-    example.fail("n1 received only requests that it had to refuse for 4.5 s, but it started no election.")
+    example.fail(
+        "n1 received only requests that it had to refuse for 4.5 s, but it started no election.",
+        about=_timer_event(example, "ElectionTimeout", since=0.0),
+    )
 
 
 @CANDIDATE_LADDER.step
@@ -342,7 +410,7 @@ def ignores_old_votes(example: Example) -> None:
     _expect_election(example, 3)
     for voter, vote in (("n4", Vote(7, False)), ("n2", Vote(3, True)), ("n3", Vote(3, True))):
         deliver(example, voter, vote)
-    example.require(not example.sent(Heartbeat), "n1 became leader with votes from term 3 after it had seen term 7.")
+    require_stepped_down(example, example.sent(Heartbeat), Vote, 7)
 
 
 # Task 3
@@ -363,9 +431,12 @@ def _await_stable_leader(example: Example) -> str:
             return leaders[0]
     example.note(f"The nodes run for more than {RECOVERY_TIMEOUTS} maximum election timeouts.")
     note_rejections(example, Vote, mark)
+    # An election is wrong only while there is a leader.
+    disruptions = example.sent(RequestVote, after=mark, resent=False) if leaders else []
     return example.fail(
         f"No leader became stable. In the last {duration(2 * longest)}, {join_names(leaders or ['no node'])} sent "
-        f"heartbeats, and {join_names(candidates or ['no node'])} requested votes."
+        f"heartbeats, and {join_names(candidates or ['no node'])} requested votes.",
+        about=disruptions[:1],
     )
 
 
@@ -391,7 +462,7 @@ def follows(example: Example) -> None:
     began = example.world.now
     while example.world.now - began < ELECTION_DEADLINE:
         deliver(example, "n4", Heartbeat(3), wait=0.5)
-        require_no_election(example, mark, "a heartbeat from the leader of its term")
+        require_no_election(example, mark, Heartbeat, "a heartbeat from the leader of its term")
     example.note("n4 stops sending heartbeats.")
     _expect_election(example, 4)
 
@@ -425,9 +496,14 @@ def ignores_stale_leader(example: Example) -> None:
         deliver(example, "n2", Heartbeat(3), wait=0.5)
         if requests := example.sent(RequestVote):
             term = requests[0].message.term
-            example.require(term == 8, f"n1 had seen term 7, but its next election was for term {term} instead of 8.")
+            if term != 8:
+                problem = f"n1 had seen term 7, but its next election was for term {term} instead of 8."
+                reject(example, requests[0], problem)
             return
-    example.fail("n1 received only stale heartbeats for 4.5 s, but it started no election.")
+    example.fail(
+        "n1 received only stale heartbeats for 4.5 s, but it started no election.",
+        about=_timer_event(example, "ElectionTimeout", since=0.0),
+    )
 
 
 @RAFT_LADDER.step
@@ -440,7 +516,7 @@ def steps_down(example: Example) -> None:
     deliver(example, "n2", HeartbeatReply(7))
     mark = example.mark()
     example.wait(3 * INTERVAL)
-    example.require(not example.sent(Heartbeat, after=mark), "n1 kept sending heartbeats after it had seen term 7.")
+    require_stepped_down(example, example.sent(Heartbeat, after=mark), HeartbeatReply, 7)
     _ask(example, "n4", 5, "the request was for term 5 and n1 had already seen term 7", voter="n1")
     _ask(example, "n4", 8, voter="n1")
 

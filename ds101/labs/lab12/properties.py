@@ -205,37 +205,39 @@ def leader_stability(run: Run) -> CheckResult:
 def _check_stable_period(period: StablePeriod | None) -> CheckResult:
     if period is None:
         return inconclusive("No run was long enough after its last fault.")
-    rule, problem, at = _instability(period)
+    rule, problem, at, send = _instability(period)
     if not problem:
         return holds()
     if not period.was_prompt:
         return inconclusive(f"Messages took up to {1000 * period.longest_delay:.0f} ms, too long for the deadline.")
     headline = f"More than {RECOVERY_TIMEOUTS} maximum election timeouts after the last fault, {problem}"
-    return broken(headline, evidence=Span(at - period.longest, at + period.longest / 4), rule=rule)
+    return broken(headline, evidence=Span(at - period.longest, at + period.longest / 4), rule=rule, about=send)
 
 
-def _instability(period: StablePeriod) -> tuple[Requirement, str, float]:
-    """Return the rule, description and time of the first problem. The description is empty if there is none."""
+def _instability(period: StablePeriod) -> tuple[Requirement, str, float, Event | None]:
+    """Return the rule, description, time and message of the first problem. Without one, the description is empty."""
     if not period.leaders:
         candidates = " and ".join(sorted({send.src for send in period.sends if send.type == "RequestVote"}))
         reason = f"The elections of {candidates} failed." if candidates else "No node started an election."
-        return ELECTS_LEADER, f"there was no leader. {reason}", period.begins + period.longest
+        return ELECTS_LEADER, f"no leader sent heartbeats. {reason}", period.begins + period.longest, None
     leader, term = period.leaders[0]
     for send in period.sends:
         if send.type == "RequestVote" and send.body["term"] > term:
             election = f"{send.src} started an election for term {send.body['term']}"
-            return TERM_SETTLES, f"{election}, although {leader} was leader in term {term}.", send.at
+            return TERM_SETTLES, f"{election}, although {leader} was leader in term {term}.", send.at, send
         if send.type == "Heartbeat" and (send.src, send.body["term"]) != (leader, term):
             return (
                 SINGLE_LEADER,
                 f"{leader} sent heartbeats in term {term}, and {send.src} in term {send.body['term']}.",
                 send.at,
+                send,
             )
     unreached = " and ".join(period.unreached)
     return (
         REACHES_ALL,
         unreached and f"{leader} was leader in term {term}, but no heartbeat reached {unreached}.",
         period.begins,
+        None,
     )
 
 
@@ -267,7 +269,7 @@ def message_complexity(run: Run) -> CheckResult:
             if not period.was_prompt or all(earlier.type != "Heartbeat" for earlier in period.sends[:position]):
                 return unstable
             problem = f"{send.src} asked for votes in term {send.body['term']}, although {leader} was the leader."
-            return broken(problem, evidence=Span(send.at - period.interval, send.at), rule=NO_VOTE_REQUESTS)
+            return broken(problem, evidence=Span(send.at - period.interval, send.at), rule=NO_VOTE_REQUESTS, about=send)
     counts = Counter(send.type for send in period.sends)
     intervals = period.seconds / period.interval
     limit = 2 * (len(run.classes) - 1)
@@ -371,8 +373,18 @@ def election_safety(run: Run | View) -> CheckResult:
         leaders = analysis.leaders_in(run)
     for (term, leader), (next_term, next_leader) in pairwise(leaders):
         if term == next_term:
-            return broken(f"{leader} and {next_leader} both sent heartbeats in term {term}.")
+            about = _first_heartbeats(run, term, {leader, next_leader}) if isinstance(run, Run) else []
+            return broken(f"{leader} and {next_leader} both sent heartbeats in term {term}.", about=about)
     return holds() if leaders else inconclusive(analysis.NO_LEADER)
+
+
+def _first_heartbeats(run: Run, term: int, leaders: set[str]) -> list[Event]:
+    """Return each leader's first heartbeat in a term, beginning with the latest one that the student's code sent."""
+    firsts: dict[str, Event] = {}
+    for event in run.trace:
+        if (event.kind, event.type) == ("send", "Heartbeat") and event.body["term"] == term and event.node in leaders:
+            firsts.setdefault(event.node, event)
+    return sorted(firsts.values(), key=lambda send: (issubclass(run.classes[send.node], HarnessPeer), -send.at))
 
 
 # The extensions of Raft that this lab rules out, and how to recognize each one in a run.

@@ -9,20 +9,27 @@ from functools import partial
 from typing import Any
 
 from ds101.errors import Timeout, Unreachable
+from ds101.event import Event
 from ds101.labs.lab12.given import RequestVote, Vote
 from ds101.labs.lab12.ladder import (
     INTERVAL,
     MAX_TIMEOUT,
     MIN_TIMEOUT,
     TIMING,
+    WRITE_ORDER_HINT,
     await_election,
     crash_after_first_write,
     deliver,
+    deliveries,
+    expect_request,
     expect_vote,
+    latest_send,
     note_rejections,
+    reject,
     request_vote,
     require_heartbeats,
     require_no_election,
+    require_stepped_down,
     run_until,
     send_votes,
 )
@@ -31,7 +38,8 @@ from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSna
 from ds101.labs.lab13.harness import EVENTS, FAST, NO_COMPACTION, Rival, Supporter
 from ds101.labs.lab13.scenarios.systems import RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
 from ds101.labs.ladders import Example, Ladder, Peer
-from ds101.labs.ladders.example import answers_by_node, shown
+from ds101.labs.ladders.example import Sent, answers_by_node
+from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import Measure, measurable, with_settings, with_stub_handlers
 from ds101.model.messages import Message
@@ -82,7 +90,9 @@ def _replicate(example: Example, leader: str, message: AppendEntries | InstallSn
 def _expect(example: Example, leader: str, message: AppendEntries | InstallSnapshot, *allowed: AppendReply) -> None:
     """Require one of these replies. A failure names the first, which is the usual one."""
     replies = _replicate(example, leader, message)
-    example.require(replies and replies[0] in allowed, f"The reply should have been {allowed[0]!r}.")
+    reply = replies[0] if replies else None
+    if reply not in allowed:
+        example.fail(mismatch("n1", reply, allowed[0], to=message), about=reply or message)
 
 
 def _accepts(
@@ -92,10 +102,11 @@ def _accepts(
 
 
 def _rejects_stale(example: Example, message: AppendEntries | InstallSnapshot, current_term: int) -> None:
-    example.require(
-        all(not reply.success and reply.term == current_term for reply in _replicate(example, "n3", message)),
-        f"n1 had seen term {current_term}, so it should have sent a rejection with that term, or no reply at all.",
-    )
+    for reply in _replicate(example, "n3", message):
+        if reply.success or reply.term != current_term:
+            problem = mismatch("n1", reply, AppendReply(current_term, False, reply.index))
+            reason = f"n1 had seen term {current_term}, so it must reject or ignore a message from term {message.term}."
+            reject(example, latest_send(example, reply), f"{problem}\n{reason}")
 
 
 # Task 1
@@ -208,9 +219,13 @@ def survives_restart(example: Example) -> None:
     """
     _accepts(example, "n2", 1, (0, 0), [1, 1])
     example.restart("n1")
-    replies, expected = _replicate(example, "n2", _message(1, (3, 1))), AppendReply(1, False, 2)
-    loss = "n1 lost entries of its log in the crash. " if replies and replies[0].index < 2 else ""
-    example.require(replies[:1] == [expected], f"{loss}The reply should have been {expected!r}.")
+    probe = _message(1, (3, 1))
+    expected = AppendReply(1, False, 2)
+    acknowledgments = example.sent(AppendReply)
+    reply = next(iter(_replicate(example, "n2", probe)), None)
+    if reply != expected:
+        loss = "\nn1 lost entries of its log in the crash." if reply and reply.index < 2 else ""
+        example.fail(mismatch("n1", reply, expected, to=probe) + loss, about=[reply or probe, *acknowledgments[:1]])
     example.restart("n1")
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 2, 1))
@@ -220,7 +235,8 @@ def survives_restart(example: Example) -> None:
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 0, 0))
     crash_after_first_write(example, "n2", "n1", _message(20, (0, 0)))
-    expect_vote(example, "n3", "n1", RequestVote(10, 0, 0), "it had voted for n2 in term 10 before the crash")
+    refusal = "it had voted for n2 in term 10 before the crash"
+    expect_vote(example, "n3", "n1", RequestVote(10, 0, 0), refusal, hint=WRITE_ORDER_HINT)
     example.begin()
     _accepts(example, "n2", 2, (0, 0))
     example.restart("n1")
@@ -241,7 +257,8 @@ def _await_leadership(example: Example) -> float:
     if not sends:
         voters = note_rejections(example, Vote, mark)
         detail = f"and {join_names(voters)} refused to vote for it" if voters else "although a majority would elect it"
-        example.fail(f"n1 did not lead within {duration(ELECTION_DEADLINE)}, {detail}.")
+        problem = f"n1 sent no AppendEntries within {duration(ELECTION_DEADLINE)}, {detail}."
+        example.fail(problem, about=[] if voters else deliveries(example, Vote)[-1:])
     example.note(f"n1 wins an election, and becomes the leader of term {sends[0].message.term}.")
     return sends[0].at
 
@@ -250,6 +267,11 @@ def _sent_entries(example: Example, receiver: str = "") -> dict[int, Entry]:
     """Return the entries that n1 has sent, by index."""
     messages = [sent.message for sent in example.sent(AppendEntries, sender="n1", receiver=receiver)]
     return {index: entry for each in messages for index, entry in enumerate(each.entries, each.prev_log_index + 1)}
+
+
+def _sends_of_entry(example: Example, index: int) -> list[Sent[AppendEntries]]:
+    sends = example.sent(AppendEntries, sender="n1")
+    return [sent for sent in sends if 0 < index - sent.message.prev_log_index <= len(sent.message.entries)]
 
 
 def _submit(example: Example, followers: Sequence[str] = ("n2", "n3")) -> int:
@@ -266,7 +288,8 @@ def _submit(example: Example, followers: Sequence[str] = ("n2", "n3")) -> int:
             if example.sent(NotLeader, sender="n1", after=mark):
                 example.lines[-1] += f" → {NotLeader()!r}"
             note_rejections(example, AppendReply, mark)
-            example.fail(f"n1 sent {follower} no entry with this request within {duration(REPLICATION_DEADLINE)}.")
+            problem = f"n1 sent {follower} no entry with this request within {duration(REPLICATION_DEADLINE)}."
+            example.fail(problem, about=deliveries(example, Request)[-1:])
     example.note(f"n1 sends the request as entry {found[0]}.")
     return found[0]
 
@@ -275,17 +298,26 @@ def _commit_index(example: Example) -> int:
     return max((sent.message.leader_commit for sent in example.sent(AppendEntries, sender="n1")), default=0)
 
 
+def _about_commit(example: Example, index: int) -> list[object]:
+    """Return the first message in which n1 announced a commit, and the last reply that it had received by then."""
+    first = next(sent for sent in example.sent(AppendEntries, sender="n1") if sent.message.leader_commit >= index)
+    replies = [reply for reply in deliveries(example, AppendReply) if reply.at <= first.at]
+    return [first, *replies[-1:]]
+
+
 def _require_commit(example: Example, index: int) -> None:
     if run_until(example, lambda: _commit_index(example) >= index, CATCH_UP_DEADLINE, 5 * INTERVAL):
         return
     if followers := note_rejections(example, AppendReply):
         example.fail(
-            f"n1 did not commit entry {index}, and {join_names(followers)} rejected its latest AppendEntries. "
-            "Check the term, prev_log_index and prev_log_term of that message."
+            f"n1 did not announce entry {index} as committed, and {join_names(followers)} rejected its latest "
+            "AppendEntries.\nCheck the term, prev_log_index and prev_log_term of that message.",
+            about=example.sent(AppendEntries, sender="n1", receiver=followers[0])[-1:],
         )
     example.fail(
-        f"n2 and n3 were replying, so n1 should have sent leader_commit={index}. Its highest was "
-        f"{_commit_index(example)}."
+        f"n1's highest leader_commit was {_commit_index(example)}. It should have sent leader_commit={index}, because "
+        "n2 and n3 were replying.",
+        about=deliveries(example, AppendReply)[-1:],
     )
 
 
@@ -312,7 +344,7 @@ def campaigns(example: Example) -> None:
     for _ in range(2):
         request = await_election(example, ELECTION_DEADLINE)
         expected = RequestVote(max(request.term, term + 1), 3, 2)
-        example.require(request == expected, f"The request should have been {expected!r}.")
+        expect_request(example, request, expected)
         example.note("No votes arrive.")
         term = request.term
     example.restart("n1")
@@ -343,7 +375,7 @@ def keeps_leading(example: Example) -> None:
     _replicate(example, "n4", _message(10, (0, 0)))
     mark = example.mark()
     example.wait(3 * INTERVAL)
-    example.require(not example.sent(AppendEntries, after=mark), "n1 kept leading after it had seen term 10.")
+    require_stepped_down(example, example.sent(AppendEntries, after=mark), AppendEntries, 10)
 
 
 @LEADER_LADDER.step
@@ -358,10 +390,18 @@ def replicates_requests(example: Example) -> None:
     _await_leadership(example)
     index = _submit(example)
     term = example.sent(AppendEntries, sender="n1")[-1].message.term
-    example.require(_sent_entries(example)[index].term == term, f"Entry {index} should have had n1's term, {term}.")
+    submission = deliveries(example, Request)[-1:]
+    if (actual := _sent_entries(example)[index].term) != term:
+        problem = f"n1 sent entry {index} with term={actual}. It should have had term={term}, in which n1 leads."
+        example.fail(problem, about=[*_sends_of_entry(example, index)[-1:], submission])
     example.restart("n1")
     request = await_election(example, ELECTION_DEADLINE)
-    example.require(request.last_log_index >= index, f"n1 had sent entry {index}, but it lost that entry in the crash.")
+    example.require(
+        request.last_log_index >= index,
+        f"n1 had sent entry {index}, but it lost that entry in the crash: it now sent "
+        f"last_log_index={request.last_log_index}.",
+        about=[submission, latest_send(example, request)],
+    )
 
 
 @LEADER_LADDER.step
@@ -375,7 +415,8 @@ def commits(example: Example) -> None:
     def require_uncommitted(index: int) -> None:
         example.wait(2 * INTERVAL)
         problem = f"n1 committed entry {index}, which only 2 of the {len(example.world.nodes)} nodes stored."
-        example.require(_commit_index(example) < index, problem)
+        if _commit_index(example) >= index:
+            example.fail(problem, about=_about_commit(example, index))
 
     for silent in (["n4", "n5"], ["n4"]):
         example.begin(partial(_cast, "Leader", [Rival, Rival, *[_Quiet] * len(silent)]))
@@ -417,7 +458,9 @@ def backs_up(example: Example) -> None:
             if follower not in note_rejections(example, AppendReply):
                 for sent in example.sent(Message, sender="n1", receiver=follower)[-1:]:
                     example.note(f"n1's last message to {follower} is {shown(sent.message)}.")
-            example.fail(f"After {duration(CATCH_UP_DEADLINE)}, {follower} still did not have n1's three entries.")
+            replies = [reply for reply in deliveries(example, AppendReply) if reply.src == follower]
+            problem = f"After {duration(CATCH_UP_DEADLINE)}, {follower} still did not have n1's three entries."
+            example.fail(problem, about=replies[-1:])
     example.begin()
     _give_log(example, "n1", [1])
     term = await_election(example, ELECTION_DEADLINE).term
@@ -427,7 +470,10 @@ def backs_up(example: Example) -> None:
         deliver(example, "n2", AppendReply(term, False, 0))
     example.wait(2 * INTERVAL)
     for request in example.sent(AppendEntries, sender="n1"):
-        example.require(request.message.prev_log_index >= 0, "n1 backed up past the beginning of its log.")
+        if (previous := request.message.prev_log_index) < 0:
+            replies = [reply for reply in deliveries(example, AppendReply) if reply.at <= request.at]
+            problem = f"n1 sent AppendEntries with prev_log_index={previous}. It should not have backed up below 0."
+            example.fail(problem, about=[request, *replies[-1:]])
 
 
 @LEADER_LADDER.step
@@ -441,7 +487,9 @@ def commits_own_term(example: Example) -> None:
         _give_log(example, node, [1])
     _await_leadership(example)
     example.wait(5 * INTERVAL)
-    example.require(_commit_index(example) != 1, "n1 committed entry 1, from term 1, without an entry of its own term.")
+    if _commit_index(example) == 1:
+        problem = "n1 committed entry 1, from term 1, without an entry of its own term."
+        example.fail(problem, about=_about_commit(example, 1))
     _require_commit(example, _submit(example))
 
 
@@ -459,11 +507,16 @@ def learns_commit_index(example: Example) -> None:
     lines = list(example.lines)
     _win(example)
     example.lines[:] = [*lines, "n1 wins the next election."]
-    for message in (sent.message for sent in example.sent(AppendEntries, sender="n1")):
+    *_, advancing, delayed = (event for event in deliveries(example, AppendEntries) if event.src != "n1")
+    for sent in example.sent(AppendEntries, sender="n1"):
+        message = sent.message
+        # This message only reveals the commit index that n1 had as a follower.
+        source = delayed if message.leader_commit == delayed.body["leader_commit"] else advancing
         example.require(
             min(2, message.prev_log_index + len(message.entries)) <= message.leader_commit <= 2,
             f"n1 sent leader_commit={message.leader_commit}, but as a follower it should have advanced its commit "
             "index to 2 and kept it there.",
+            about=[source, sent],
         )
 
 
@@ -482,7 +535,9 @@ def follows(example: Example) -> None:
         while example.world.now < deadline:
             _replicate(example, "n4", _message(term, after))
             example.world.wait(MIN_TIMEOUT / 2)
-            require_no_election(example, mark, f"an AppendEntries of its term that {outcome} the consistency check")
+            require_no_election(
+                example, mark, AppendEntries, f"an AppendEntries of its term that {outcome} the consistency check"
+            )
     example.note("n4 stops sending.")
     await_election(example, ELECTION_DEADLINE)
 
@@ -502,9 +557,11 @@ def campaigns_after_leading(example: Example) -> None:
         mark = example.mark()
         deliver(example, "n2", message)  # This duplicate has the current term, but it reaches a follower.
         sends = example.sent(AppendEntries, sender="n1", after=mark, resent=False)
-        example.require(not sends, "n1 sent AppendEntries after it had seen term 10, which it has not won.")
-        term = await_election(example, ELECTION_DEADLINE).term
-        example.require(term > 10, f"n1 had seen term 10, but its next election was for term {term}.")
+        require_stepped_down(example, sends, type(message), 10)
+        request = await_election(example, ELECTION_DEADLINE)
+        if request.term <= 10:
+            problem = f"n1 had seen term 10, but its next election was for term {request.term}."
+            reject(example, latest_send(example, request), problem)
 
 
 # Task 3
@@ -520,6 +577,7 @@ def _ask(example: Example, request: Request, value: str | None) -> str:
     world, limit = example.world, RECOVERY_TIMEOUTS * FAST.max_timeout
     deadline, is_last_round = world.now + limit, False
     mark = example.mark()
+    earlier_calls = len(world.history)
     refusals: dict[str, str] = {}
     while not is_last_round:
         is_last_round = world.now >= deadline
@@ -528,16 +586,19 @@ def _ask(example: Example, request: Request, value: str | None) -> str:
                 reply = world.call(node, request, timeout=REPLICATION_INTERVALS * FAST.heartbeat)
                 if isinstance(reply, Reply):
                     example.note(f"{node}: {request!r} → {shown(reply)}")
-                    example.require(reply.value == value, f"The reply should have been {Reply(value)!r}.")
+                    if reply.value != value:
+                        example.fail(mismatch(node, reply, Reply(value)), about=world.history[-1])
                     return node
                 refusals[node] = shown(reply)
         world.wait(FAST.min_timeout)
     example.note(f"A client sends {request!r} to each node in turn.")
     if refusals:
         example.note(f"It receives only {answers_by_node(refusals)}.")
+    attempts = world.history[earlier_calls:]
+    ignored = [call for call in attempts if call.reply is None and world.condition(call.node) != "crashed"]
     has_leader = bool(example.sent(AppendEntries, after=mark))
     note_rejections(example, AppendReply if has_leader else Vote, mark)
-    return example.fail(f"No node sent a Reply within {duration(limit)}.")
+    return example.fail(f"No node sent a Reply within {duration(limit)}.", about=ignored[:1])
 
 
 def _cut_off(example: Example, leader: str, request: Request) -> None:
@@ -564,7 +625,8 @@ def answers_writes(example: Example) -> None:
         return any(entry.request == WRITE for sent in example.sent(AppendEntries) for entry in sent.message.entries)
 
     found = run_until(example, is_replicated, REPLICATION_INTERVALS * FAST.heartbeat)
-    example.require(found, "No AppendEntries contained the first write.")
+    problem = "The first write got a Reply, but no AppendEntries contained it."
+    example.require(found, problem, about=example.sent(Reply)[:1])
 
 
 @STORE_LADDER.step
@@ -684,6 +746,12 @@ def _growth(sizes: Sequence[int]) -> str:
     return text if late > 1.2 * early else ""
 
 
+def _last_commit(example: Example) -> list[Event]:
+    """Return the event in which n1 applied its latest request, and so had a chance to compact its log."""
+    causes = [sent.event.cause for sent in example.sent(Reply, sender="n1")[-1:] if sent.event]
+    return [event for event in example.world.trace if event.id in causes]
+
+
 def _fill_log(example: Example, writes: int) -> list[int]:
     """Let n1 lead, overwrite ada's write to x, and write to y. Return the size of n1's state after each write to y."""
     world, elected = example.world, _await_leadership(example)
@@ -714,7 +782,9 @@ def _obtain_snapshot(example: Example, writes: int) -> InstallSnapshot:
     sends = run_until(example, find, CATCH_UP_DEADLINE, 2 * INTERVAL)
     if not sends:
         note_rejections(example, AppendReply)
-        example.fail(f"n1 sent no InstallSnapshot to n3 within {duration(CATCH_UP_DEADLINE)}.")
+        problem = f"n1 sent no InstallSnapshot to n3 within {duration(CATCH_UP_DEADLINE)}."
+        replies = [reply for reply in deliveries(example, AppendReply) if reply.src == "n3"]
+        example.fail(problem, about=replies[-1:])
     return example.sent(InstallSnapshot, receiver="n3", resent=False)[-1].message
 
 
@@ -733,7 +803,7 @@ def compacts(example: Example) -> None:
     `self.MOST_ENTRIES` applied ones. If so, `compact` it and store it.
     """
     growth = _growth(_fill_log(example, 36))
-    example.require(not growth, growth)
+    example.require(not growth, growth, about=_last_commit(example))
 
 
 @COMPACT_LADDER.step
@@ -770,7 +840,9 @@ def accepts_overlap(example: Example) -> None:
     compacts(example)
     log = _sent_entries(example)
     last = max(log, default=0)
-    example.require(last > 4 and log.keys() == set(range(1, last + 1)), "n1 did not send every entry to a follower.")
+    example.require(
+        last > 4 and log.keys() == set(range(1, last + 1)), "n1 did not send every entry to a follower.", about=[]
+    )
     term = log[last].term + 1
     entries = [*(log[index] for index in range(2, last + 1)), Entry(term, Request("bob", 2, "x"))]
     example.note(f"n2 becomes the leader of term {term}, and sends entries that n1's snapshot covers.")
@@ -795,7 +867,7 @@ def compacts_as_follower(example: Example) -> None:
         example.world.wait(PACE)
         sizes.append(_size(example))
     example.note("The leader n2 sends n1 400 writes to the key 'y', ten at a time, and keeps raising leader_commit.")
-    example.require(not _growth(sizes), _growth(sizes))
+    example.require(not _growth(sizes), _growth(sizes), about=deliveries(example, AppendEntries)[-1:])
 
 
 @COMPACT_LADDER.step
@@ -830,7 +902,7 @@ def installs(example: Example) -> None:
     mark = example.mark()
     _replicate(example, "n2", snapshot)
     example.wait(0.95 * MIN_TIMEOUT)
-    require_no_election(example, mark, "an InstallSnapshot from the leader of its term")
+    require_no_election(example, mark, InstallSnapshot, "an InstallSnapshot from the leader of its term")
 
 
 @COMPACT_LADDER.step
@@ -845,9 +917,18 @@ def ignores_old_snapshots(example: Example) -> None:
     term, index = newer.term + 1, newer.last_included_index
     _install(example, replace(newer, term=term))
     _rejects_stale(example, newer, current_term=term)
-    replies = _replicate(example, "n2", replace(older, term=term))
-    example.require(replies and replies[0].success, "n1 should have acknowledged this snapshot, although it is old.")
+    outdated = replace(older, term=term)
+    replies = _replicate(example, "n2", outdated)
+    outcome = "AppendReply with success=False" if replies else "no AppendReply"
     example.require(
-        await_election(example, ELECTION_DEADLINE).last_log_index == index,
-        f"n1 had acknowledged the entries up to {index}, but its log no longer ends there.",
+        replies and replies[0].success,
+        f"n1 sent {outcome}. It should have acknowledged this snapshot, although it is old.",
+        about=replies[:1] or outdated,
+    )
+    request = await_election(example, ELECTION_DEADLINE)
+    example.require(
+        request.last_log_index == index,
+        f"n1 sent last_log_index={request.last_log_index} after the old snapshot, although it had acknowledged the "
+        f"entries up to {index}.",
+        about=[deliveries(example, InstallSnapshot)[-1], latest_send(example, request)],
     )

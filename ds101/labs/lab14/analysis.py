@@ -181,6 +181,7 @@ def _check_repeated_replies(history: History) -> CheckResult:
                 f"{request!r} got {first.reply!r} through {first.node}, and {attempt.reply!r} through {attempt.node}.",
                 evidence=attempt,
                 rule=SAME_REPLY,
+                about=[attempt, first],
             )
     return holds()
 
@@ -346,11 +347,14 @@ def check_availability(run: Run) -> CheckResult:
     last = requests[-1]  # The auditor stops at the first request that has no reply.
     if last.outcome == "ok":
         return holds()
+    # A redirect may be correct, so only an attempt that got no response identifies an event.
+    ignored = [attempt for attempt in run.history if attempt.request == last.request and attempt.reply is None]
     return broken(
         f"From {last.began:.3f} s on, there were no faults. A client sent {last.request!r} to each node in turn, and "
         f"was still waiting {DEADLINE:.0f} s later.",
         evidence=_stall(last.request, last.began + SHOWN_SECONDS),
         rule=REPLIES_AFTER_FAULTS,
+        about=ignored[:1],
     )
 
 

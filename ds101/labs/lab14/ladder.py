@@ -8,11 +8,12 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from random import Random
-from typing import Any
+from typing import Any, NoReturn
 from weakref import WeakSet
 
 from ds101.errors import Timeout, Unreachable
 from ds101.event import Event
+from ds101.history import Operation
 from ds101.labs.lab14 import analysis
 from ds101.labs.lab14.analysis import Figure, Measurement
 from ds101.labs.lab14.given import CompareAndSet, Get, Move, Put, Replica, Reply, Request, group_of
@@ -22,6 +23,7 @@ from ds101.labs.lab14.scenarios.systems import DEADLINE, DELETION_TIME, UNIT, WI
 from ds101.labs.lab14.stages import READ_BENCHMARK
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import CALL_TIMEOUT, MAX_BYTES, MAX_EVENTS, NodesOf, answers_by_node
+from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
 from ds101.labs.stages.event_limits import LabSimulation
 from ds101.labs.stages.harness_nodes import nodes_for
@@ -59,6 +61,25 @@ class _Clients:
     def __init__(self, example: Example) -> None:
         self.example = example
         self.server = ""
+        self._earlier_calls = 0
+
+    @property
+    def decisive_call(self) -> list[Operation]:
+        """The attempt at the latest request that got its Reply, or else the first one that a running node ignored."""
+        world = self.example.world
+        attempts = world.history[self._earlier_calls :]
+        answered = [call for call in attempts if isinstance(call.reply, Reply)]
+        ignored = [call for call in attempts if call.reply is None and world.condition(call.node) != "crashed"]
+        return (answered or ignored)[:1]
+
+    def fail(self, problem: str) -> NoReturn:
+        """End the step because of the outcome of the latest request."""
+        self.example.fail(problem, about=self.decisive_call)
+
+    def require_value(self, reply: Reply, value: str | None, reason: str = "") -> None:
+        """End the step unless the latest Reply has this value."""
+        if reply.value != value:
+            self.fail(f"{mismatch(self.server, reply, Reply(value))}\n{reason}".strip())
 
     def attempt(self, request: Request, nodes: Sequence[str] = (), deadline: Seconds = DEADLINE) -> Reply | None:
         """Try these nodes, or all nodes, in turn. Return the Reply, or None if there is none by the deadline."""
@@ -67,6 +88,7 @@ class _Clients:
         first = nodes.index(self.server) if self.server in nodes else 0
         began, text = world.now, _shown(request)
         self.example.note(f"{', '.join(nodes)}: {text}")
+        self._earlier_calls = len(world.history)
         refusals: dict[str, str] = {}
         while (waited := world.now - began) < deadline:
             for node in (*nodes[first:], *nodes[:first]):
@@ -87,18 +109,19 @@ class _Clients:
         """Return the Reply to a request, and end the step if there is none."""
         reply = self.attempt(request, nodes)
         if reply is None:
-            self.example.fail("The client kept trying these nodes in turn, and one of them should have sent a Reply.")
+            tried = join_names(nodes or self.example.world.nodes)
+            self.fail(f"The {type(request).__name__} got no Reply from {tried}. One of them should have sent a Reply.")
         return reply
 
     def expect(self, request: Request, value: str | None, nodes: Sequence[str] = ()) -> None:
         """End the step unless a request gets a Reply with this value."""
-        reply = self.complete(request, nodes)
-        self.example.require(reply.value == value, f"The reply should have been {Reply(value)!r}.")
+        self.require_value(self.complete(request, nodes), value)
 
     def expect_no_reply(self, nodes: Sequence[str] = ()) -> None:
         """End the step if a write gets a Reply from nodes that cannot reach a majority."""
         reply = self.attempt(Put("eve", 1, "gate", "open"), nodes, SHORT_WAIT)
-        self.example.require(reply is None, f"{self.server} replied to a write that no other node could have received.")
+        if reply is not None:
+            self.fail(f"{self.server} replied to a write that no other node could have received.")
 
     def write_many(self, key: str, numbers: range, nodes: Sequence[str]) -> None:
         """Complete a write for each number, and keep their lines only if one fails."""
@@ -190,10 +213,10 @@ def deduplicates(example: Example) -> None:
     example.note("A late copy of ada's first request arrives, and any response to it is ignored:")
     example.call(clients.server, first, client="ada")
     clients.expect(Get("bob", 2, "seat"), "free")
-    mismatch = CompareAndSet("bob", 3, "seat", "Ada", "Bob")
-    clients.expect(mismatch, "free")
+    unsuccessful = CompareAndSet("bob", 3, "seat", "Ada", "Bob")
+    clients.expect(unsuccessful, "free")
     clients.expect(Put("ada", 3, "seat", "Ada"), "free")
-    clients.expect(mismatch, "free")
+    clients.expect(unsuccessful, "free")
 
 
 @STORE_LADDER.step
@@ -210,7 +233,12 @@ def replicates(example: Example) -> None:
     growth = {node: _size(example, node) - before[node] for node in NODES}
     example.note(f"Their state has grown by {join_names([f'{growth[node]:,} bytes at {node}' for node in NODES])}.")
     copies = sum(size >= MIN_COPY_SIZE for size in growth.values())
-    example.require(copies >= 2, f"At least two nodes should have kept the value of {len(LONG_VALUE):,} characters.")
+    example.require(
+        copies >= 2,
+        f"{'Only one' if copies else 'No'} node kept the value of {len(LONG_VALUE):,} characters. At least two should "
+        "have kept it.",
+        about=clients.decisive_call,
+    )
 
 
 @STORE_LADDER.step
@@ -249,7 +277,9 @@ def catches_up(example: Example) -> None:
     example.heal()
     example.partition([second, third], [first])
     reply = clients.attempt(Get("bob", 3, "poster"), [second, third])
-    example.require(reply and reply.value == LONG_VALUE, f"{third} should have caught up on the write that it missed.")
+    if reply is None or reply.value != LONG_VALUE:
+        outcome = "no Reply" if reply is None else _shown(reply)
+        clients.fail(f"A read of 'poster' got {outcome}. {third} should have caught up on the write that it missed.")
 
 
 @STORE_LADDER.step
@@ -303,7 +333,8 @@ def survives_even_split(example: Example) -> None:
     # One half may reply, because a design that needs three nodes for an election can safely commit with two.
     first = clients.attempt(CompareAndSet("ada", 2, "seat", "free", "Ada"), HALVES[0], SHORT_DEADLINE)
     second = clients.attempt(CompareAndSet("bob", 1, "seat", "free", "Bob"), HALVES[1], SHORT_DEADLINE)
-    example.require(first is None or second is None, "Both halves replied, although neither knew the other's write.")
+    if first is not None and second is not None:
+        clients.fail("Both halves replied, although neither knew the other's write.")
 
 
 @STORE_LADDER.step
@@ -325,7 +356,8 @@ def survives_restart(example: Example) -> None:
     example.crash(*NODES)
     example.restart(*others)
     reply = clients.attempt(Get("bob", 1, "seat"), others, SHORT_DEADLINE)  # Another step requires the takeover.
-    example.require(reply is None or reply.value == "Ada", f"A node besides {first} should have stored the last write.")
+    if reply is not None:
+        clients.require_value(reply, "Ada", f"A node besides {first} should have stored the last write.")
 
 
 @STORE_LADDER.step
@@ -413,7 +445,8 @@ def reads_latest_value(example: Example) -> None:
     example.note(f"From now on, the timers of {first} are late.")
     clients.expect(Put("bob", 1, "seat", "Bob"), "Ada", others)
     reply = clients.attempt(Get("ada", 4, "seat"), [first], SHORT_WAIT)
-    example.require(reply is None or reply.value == "Bob", f"{first} replied with a stale value, instead of waiting.")
+    if reply is not None:
+        clients.require_value(reply, "Bob", f"{first} is cut off, so it must wait instead of sending a stale value.")
 
 
 @FAST_LADDER.step
@@ -513,7 +546,8 @@ def _interrupt_move(clients: _Clients) -> Move:
     move = Move("admin", 1, SHARD, "b")
     clients.example.partition(list(GROUP_A), list(GROUP_B))
     reply = clients.attempt(move, GROUP_A, UNIT)
-    clients.example.require(reply is None, "The Move got its Reply before group b could have received the shard.")
+    if reply is not None:
+        clients.fail("The Move got its Reply before group b could have received the shard.")
     clients.example.heal()
     return move
 

@@ -167,12 +167,12 @@ YES, NO = Vote(3, True), Vote(3, False)
         (
             term_monotonicity,
             [("n1", "n2", request(5))],
-            "n1 started an election for term 5, although its previous term was 2.",
+            "n1 started an election for term 5, although it had seen no term above 2.",
         ),
         (
             term_monotonicity,
             [("n1", "n2", Heartbeat(4)), ("n2", "n1", HeartbeatReply(4)), ("n2",), ("n2", "n1", HeartbeatReply(3))],
-            "n2 sent a HeartbeatReply for term 3 after it had sent a message for term 4.",
+            "n2 sent a HeartbeatReply for term 3 after it had sent a HeartbeatReply for term 4.",
         ),
         (term_monotonicity, [("n1", "n2", Heartbeat(4)), ("n2",), ("n2", "n1", HeartbeatReply(2))], ""),
         (
@@ -193,7 +193,7 @@ YES, NO = Vote(3, True), Vote(3, False)
         (
             lambda run: check_rules(run, RuleGroup.LEADS_PROMPTLY),
             [("n1", "n2", request(3)), ("n2", "n1", YES), ("n3", "n1", YES), ("n4", "n1", YES)],
-            "n1 had a majority in term 3 (n1, n2, n3), but it did not send n2 a heartbeat right away.",
+            "n1 received a majority in term 3 (n1, n2, n3), but it sent n2 no heartbeat right away.",
         ),
         (election_safety, [("n1", "n2", Heartbeat(3)), ("n2", "n3", Heartbeat(4)), ("n1", "n2", Heartbeat(3))], ""),
         (

@@ -89,13 +89,14 @@ YES = AppendReply(1, True, 2)
     [
         ([(sends(1, (0, 0), 1, 1), YES)], ""),
         ([(sends(1, (0, 0), 1, 1), YES), (sends(1, (0, 0), 1), AppendReply(1, True, 1)), (sends(1, (2, 1)), YES)], ""),
-        ([(sends(1, (0, 0), 1, 1), AppendReply(1, True, 1))], "correct reply is term=1, success=True, index=2."),
-        ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "(index 1, term 1). n1 replied term=1, success=True"),
+        ([(sends(1, (0, 0), 1, 1), AppendReply(1, True, 1))], "with index=1. It should have had index=2."),
+        ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "sent AppendReply with success=True and index=2."),
+        ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "after (index 1, term 1)."),
         (
             [(sends(1, (0, 0), 1, 1), YES), ("crash", None), (sends(1, (2, 1)), AppendReply(1, False, 0))],
             "terms [1, 1].",
         ),
-        ([(sends(2, (0, 0), 2), AppendReply(2, True, 1)), (sends(1, (0, 0), 1), YES)], "n1 was in term 2"),
+        ([(sends(2, (0, 0), 2), AppendReply(2, True, 1)), (sends(1, (0, 0), 1), YES)], "a correct follower in term 2"),
         (
             [(sends(2, (0, 0), 2), AppendReply(2, True, 1)), (sends(1, (0, 0), 1), None)],
             "",
@@ -235,6 +236,14 @@ def test_a_crash_during_an_election_timeout_may_hide_any_higher_term(is_interrup
     assert Monitor(run_of(builder)).result(RuleGroup.HEARTBEAT).verdict is verdict
 
 
+def test_a_node_that_ignored_a_term_is_not_said_to_have_it() -> None:
+    late_reply = ("n3", "n2", AppendReply(4, False, 0))
+    acceptance = ("n1", "n2", sends(3, (0, 0)), AppendReply(3, True, 0))
+    result = log_matching.check(led(elected("n1", "n2", 3), late_reply, acceptance))
+    assert "from term 3 after it had received an AppendReply for term 4." in result.headline
+    assert [(event.kind, event.body["term"]) for event in result.about] == [("deliver", 4), ("send", 3)]
+
+
 def test_violations_of_election_safety_are_reported() -> None:
     assert "1 of 3 votes" in election_safety.check(led(("n1", "n2", sends(3, (0, 0))))).headline
     twice = led(elected("n1", "n3", 3), elected("n2", "n3", 3))
@@ -246,7 +255,7 @@ def test_violations_of_election_safety_are_reported() -> None:
     [
         (("n1", "n3", sends(3, (0, 0), 3, value="b")), "earlier had a different request"),
         (("n3", "n2", sends(4, (0, 0), 4)), "(index 1, term 3) was committed in term 3"),
-        (elected("n3", "n2", 4), "although it had stored (index 1, term 3)"),
+        (elected("n3", "n2", 4), "although it had reported having (index 1, term 3)"),
         (("n1", "n2", sends(3, (1, 3)), AppendReply(3, False, 0)), "its log ends at 0"),
         (("n1", "n2", InstallSnapshot(3, 1, 3, None), AppendReply(3, True, 2)), "acknowledged index 2"),
     ],

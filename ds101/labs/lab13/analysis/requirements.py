@@ -17,8 +17,8 @@ CURRENT_TERM = Requirement(
 )
 ONE_VOTE = Requirement(
     "A node votes for at most one candidate per term, counting a vote for itself.",
-    "Are the term and the vote stored together, and restored after a crash? Does a candidate move to a new term and "
-    "record its vote for itself?",
+    "Are the term and the vote stored in one write, or else the term first, and restored after a crash? Does a "
+    "candidate move to a new term and record its vote for itself?",
 )
 GRANTS_VOTE = Requirement(
     "In each term, a node votes for the first candidate whose log is at least as up to date as its own.",
@@ -27,8 +27,8 @@ GRANTS_VOTE = Requirement(
 )
 REFUSES_STALE_CANDIDATE = Requirement(
     "A node does not vote for a candidate from an earlier term.",
-    "Do you compare the request's term with the node's own before you grant a vote? Does the node still know its term "
-    "after a crash?",
+    "Do you compare the request's term with the node's own before you grant a vote? Do the term and the vote survive "
+    "any crash, because you store them in one write, or else the term first?",
 )
 ELECTION_RESTRICTION = Requirement(
     "A node never votes for a candidate whose log is less up to date than its own.",
