@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ds101.labs.checking.old_code import old_code_warning
 from ds101.labs.lab02.lab import LAB
 from ds101.labs.lab02.ladder import WARM_UP_LADDER
 from ds101.labs.ladders.climb import climb
@@ -19,4 +20,4 @@ def check_warm_up(client: type[Node], server: type[Node]) -> None:
         server: The server.
     """
     result = climb(LAB, WARM_UP_LADDER, {"Client": client, "Server": server})
-    display_ladder(LAB, replace(result, exercise="Warm-up"))
+    display_ladder(LAB, replace(result, exercise="Warm-up"), old_code_warning([client, server]))

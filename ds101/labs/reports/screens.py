@@ -13,6 +13,7 @@ from ds101.host import Display, notebook_display
 from ds101.labs.reports.card.composition import NOT_COUNTED, footer_of
 from ds101.labs.reports.card.html_layout import card_html, footer_html
 from ds101.labs.reports.card.model import Card, Footer
+from ds101.labs.reports.card.news import about_old_code
 from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, note_text, points_text
 from ds101.labs.reports.report import Report
 from ds101.labs.reports.results import POINTS_KEY
@@ -23,12 +24,12 @@ from ds101.text import plain
 
 
 @contextmanager
-def open_screen() -> Iterator[Notebook | Terminal]:
-    """Provide the screen on which this process displays a check."""
+def open_screen(warning: str = "") -> Iterator[Notebook | Terminal]:
+    """Provide the screen on which this process displays a check. A `warning` about old code leads every card."""
     if display := notebook_display():
-        yield Notebook(display)
+        yield Notebook(display, warning)
     else:
-        with closing(Terminal()) as terminal:
+        with closing(Terminal(warning)) as terminal:
             yield terminal
 
 
@@ -53,7 +54,8 @@ class _Output:
 class Notebook:
     """Two outputs, the card and its footer. An update of the footer leaves the card's debugger open."""
 
-    def __init__(self, display: Display) -> None:
+    def __init__(self, display: Display, warning: str = "") -> None:
+        self._warning = warning
         self._display = display
         self._handles: dict[str, Any] = {}
         self._card: Card | None = None
@@ -61,6 +63,7 @@ class Notebook:
 
     def show_card(self, card: Card) -> None:
         """Show a card in place of the previous one."""
+        card = about_old_code(card, self._warning)
         if card != self._card:
             self._card = card
             self._update("card", _Output(card_html(card, reveal=True), card_text(card)))
@@ -107,23 +110,25 @@ class Notebook:
 class Terminal:
     """Paragraphs that are printed once they are final, and below them a status that is erased again."""
 
-    def __init__(self) -> None:
+    def __init__(self, warning: str = "") -> None:
         from rich.console import Console
 
         # The stream is fixed, because a run redirects `sys.stderr` to collect the student's output.
         self._status = Console(file=sys.stderr).status("", spinner="line", refresh_per_second=4)
         self._draft = ""
         self._polling_note = ""
+        self._warning = warning
         self._printed: list[str] = []
 
     def show_card(self, card: Card) -> None:
         """Print the final card."""
+        card = about_old_code(card, self._warning)
         notes = tuple(note for note in card.notes if note != self._polling_note)
         self._print(head_text(card), body_text(replace(card, notes=notes)))
 
     def show_head(self, card: Card) -> None:
         """Print the headline and the hint of a card whose evidence is not ready."""
-        self._print(head_text(card))
+        self._print(head_text(about_old_code(card, self._warning)))
 
     def show_draft(self, card: Card) -> None:
         """Add a failure to the status, because its wording will change as the run shrinks."""

@@ -107,3 +107,18 @@ def test_only_an_edit_that_was_saved_after_the_cell_ran_is_reported(shell):
     assert not warning_after(shell)
     save(EDITED, at=5, kind="markdown")
     assert "Change the cell's type to Code" in warning_after(shell)
+
+
+def test_a_check_warns_first_and_still_returns_the_score(shell, capsys, monkeypatch):
+    monkeypatch.setattr("ds101.labs.reports.screens.notebook_display", lambda: None)
+    answer = "def total_order(log): return sorted(log, key=lambda entry: (entry.time, entry.node))"
+    watch_cells()
+    shell.run_cell(answer)
+    shell.run_cell(f"{answer} +")
+    capsys.readouterr()
+    shell.run_cell("from ds101.labs import check\npoints = check('lab05', total_order)")
+    text = capsys.readouterr().out
+    assert text.startswith("? The cell that defines `total_order` failed with SyntaxError")
+    assert "Old code · Passed" in text
+    assert "Task complete" not in text
+    assert shell.user_ns["points"] > 0

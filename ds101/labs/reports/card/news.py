@@ -32,6 +32,15 @@ def with_progress(card: Card, climb: Climb, progress: Progress | None) -> Card:
     return replace(card, news=News(Status.WORKS, text))
 
 
+def about_old_code(card: Card, warning: str) -> Card:
+    """Lead with the warning about old code, if there is one. Such a card celebrates nothing."""
+    if not warning:
+        return card
+    if card.status is Status.WORKS:
+        card = replace(card, status=Status.UNKNOWN, label="Passed", sections=())
+    return replace(card, news=News(Status.UNKNOWN, warning), label=f"Old code · {card.label}")
+
+
 def _working(first: int, last: int) -> str:
     if first == last:
         return f"Step {last} works"
