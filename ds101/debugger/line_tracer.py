@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, cast
 
 from ds101.model.node import Node
 from ds101.model.student_state import is_own_code
-from ds101.world.effects import OutgoingMessage
+from ds101.world.effects import OutgoingMessage, Saved
 from ds101.world.handler_run import Killed, NodeContext
 from ds101.world.step_observer import HandlerCall
 
@@ -76,6 +76,7 @@ class LineTracer:
         self._on_note = on_note
         self._context = cast(NodeContext, call.node._context)
         self._effects_seen = len(self._context.effects)
+        self._writes = 0  # Only the model checker lists writes among the effects.
         self._stack: list[Line] = []  # The current line in each of the user's functions that are running.
 
     def run(self) -> None:
@@ -83,7 +84,7 @@ class LineTracer:
         try:
             _run_traced(self._call, self._on_call)
         finally:
-            self._note_sends()
+            self._note_effects()
 
     def _on_call(self, frame: FrameType, _event: str, _argument: Any) -> Any:
         if not is_own_frame(frame):
@@ -93,15 +94,15 @@ class LineTracer:
                     self._on_note(str(frame.f_locals["text"]))
             return None
         code = frame.f_code
-        self._note_sends()
+        self._note_effects()
         self.functions[code] = None
         self._stack.append(Line(code.co_filename, frame.f_lineno))
         return self._on_line
 
     def _on_line(self, frame: FrameType, event: str, argument: Any) -> Any:
         if len(self._context.effects) > self._effects_seen:
-            self._note_sends()
-        if event == "line":
+            self._note_effects()
+        if event == "line" and self.killed_at is None:
             line = self._stack[-1] = Line(frame.f_code.co_filename, frame.f_lineno)
             self.lines[line] = None
             self.latest_lines.pop(line, None)
@@ -112,12 +113,15 @@ class LineTracer:
             self._stack.pop()
         return self._on_line
 
-    def _note_sends(self) -> None:
-        """Attribute the messages that were sent since the last call to the line that is running."""
+    def _note_effects(self) -> None:
+        """Attribute the messages and the writes since the last call to the line that is running."""
         line = self._stack[-1] if self._stack else None
         effects = self._context.effects[self._effects_seen :]
         self._effects_seen += len(effects)
         self.sends += [(effect.type, line) for effect in effects if isinstance(effect, OutgoingMessage)]
+        self._writes += sum(isinstance(effect, Saved) for effect in effects)
+        if self._call.crash_after and self._writes >= self._call.crash_after:
+            self.killed_at = self.killed_at or line
 
 
 def _run_traced(call: HandlerCall, on_call: Callable[[FrameType, str, Any], Any]) -> None:

@@ -20,6 +20,7 @@ from ds101.model.stable_text import stable_repr
 from ds101.text import counted, join_names
 from ds101.trace import Event, Trace, base_name
 from ds101.world.effects import Effect, Logged, OutgoingMessage, Printed, Saved, TimerKey, TimerRequest
+from ds101.world.step_observer import announcing_crash
 
 MISSING = "–"  # Shown as the value of an attribute that does not exist.
 LOOP_NOTE = "what follows can repeat forever"
@@ -108,7 +109,8 @@ class _TraceBuilder:
         else:
             trigger = self.add_event(step.kind, name)
         assert step.event is not None
-        run = table.run_once(fields[step.position], step.event, step.choices, event_id=trigger.id)
+        with announcing_crash(step.point):
+            run = table.run_once(fields[step.position], step.event, step.choices, event_id=trigger.id)
         self._add_effects(step, trigger, run, fields)
 
     def _add_effects(self, step: Step, trigger: Event, run: Run, fields: Fields) -> None:

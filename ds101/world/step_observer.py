@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from typing import NamedTuple
 
@@ -20,6 +20,8 @@ class HandlerCall(NamedTuple):
         trigger: The message or timer, or None if the node is starting.
         sender: The sender of the message, or an empty string.
         run: Runs the handler. An observer must call this exactly once, and must let its exceptions propagate.
+        crash_after: In a replayed schedule, the number of writes and sends after which the node crashes. The handler
+            still runs to its end there, but its later effects are discarded.
     """
 
     event: str
@@ -27,6 +29,7 @@ class HandlerCall(NamedTuple):
     trigger: Message | Timer | None
     sender: str
     run: Callable[[], None]
+    crash_after: int | None = None
 
 
 StepObserver = Callable[[HandlerCall], None]
@@ -41,6 +44,14 @@ def observing_steps(observer: StepObserver | None) -> Iterator[None]:
         yield
     finally:
         step_observer.reset(token)
+
+
+def announcing_crash(effects: int | None) -> AbstractContextManager[None]:
+    """Set `crash_after` for the handlers that are observed inside the block."""
+    observer = step_observer.get()
+    if observer is None:
+        return nullcontext()
+    return observing_steps(lambda call: observer(call._replace(crash_after=effects)))
 
 
 def run_observed(

@@ -8,6 +8,9 @@ from textwrap import dedent, indent
 import pytest
 
 from ds101 import Message, Node, on
+from ds101.debugger import record
+from ds101.explorer import explore, replay
+from ds101.history import Call
 from ds101.labs import Lab, NotYet
 from ds101.labs.ladders import Ladder, Peer, ladder, repetition
 from ds101.labs.ladders.climb import climb
@@ -144,6 +147,21 @@ def test_a_crash_between_two_writes_and_a_skewed_clock_are_visible(evidence_for)
     assert "between the writes in lines 8 and 9" in shown.code.reason
     assert "self.storage['b'] = 2" in [line.text.strip() for line in shown.code.lines if line.was_skipped]
     assert dict(shown.state)["(clock)"] == "set 5.00 s ahead"
+
+
+def test_a_crash_between_two_writes_is_located_in_the_model_checker_too():
+    class Writer(Node):
+        @on(Add)
+        def add(self, request, sender):
+            self.storage["a"] = 1
+            self.storage["b"] = 2
+
+    clients = {"c1": [Call("n1", Add(1))]}
+    atomic = {"atomic": lambda view: len(view.storage("n1")) != 1}
+    schedule = explore(Writer, 1, clients=clients, crashes=1, invariants=atomic).violation.schedule
+    step = record(lambda: replay(Writer, schedule, 1, clients=clients).trace).steps[-1]
+    assert linecache.getline(*step.killed_at).strip() == 'self.storage["a"] = 1'
+    assert step.lines == (step.killed_at,)
 
 
 def test_the_last_write_is_the_one_that_ran_last(evidence_for):
