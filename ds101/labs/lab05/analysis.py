@@ -72,6 +72,14 @@ class HappensBefore:
         return pasts
 
 
+def logged_events(run: Run | View, *records: Record) -> list[Event | None]:
+    """Return the log line of each event. The model checker has no trace, but its last event is the violation."""
+    if not isinstance(run, Run):
+        return []
+    lines = {event.detail.partition(" ")[0]: event for event in run.trace if event.kind == "log"}
+    return [lines.get(record.name) for record in records]
+
+
 def is_ahead(a: Vector, b: Vector) -> bool:
     """Return whether the first vector counts an event that the second one does not."""
     return bool(Counter(a) - Counter(b))
@@ -95,12 +103,43 @@ def screens_in(run: Run | View) -> dict[str, list[Delivery]]:
     """Return each node's deliveries in order. They come from the trace if there is one, since a node cannot edit it."""
     if isinstance(run, View):
         return {node: _numbered(run.state(node).get("_screen", ())) for node in run.nodes}
-    screens: dict[str, list[tuple[str, str]]] = {node: [] for node in run.states}
-    for event in run.trace:
-        if event.kind == "log" and event.node in screens and event.detail.startswith(SHOWS):
-            author, _, text = event.detail.removeprefix(SHOWS).partition(": ")
-            screens[event.node].append((author, text))
-    return {node: _numbered(screen) for node, screen in screens.items()}
+    lines = [event for event in run.trace if event.kind == "log"]
+    return {node: list(deliveries_at(lines, node)) for node in run.states}
+
+
+def deliveries_at(events: Iterable[Event], node: str) -> dict[Delivery, Event]:
+    """Return a node's deliveries in order, each with its log line."""
+    lines = [event for event in events if event.node == node and event.kind == "log" and event.detail.startswith(SHOWS)]
+    posts = (line.detail.removeprefix(SHOWS).partition(": ") for line in lines)
+    screen = _numbered((author, text) for author, _, text in posts)
+    return dict(zip(screen, lines, strict=True))
+
+
+def delivery_of(run: Run | View, node: str, post: Delivery) -> Event | None:
+    """Return the event at which a node delivered a post, if the run has a trace."""
+    return deliveries_at(run.trace, node).get(post) if isinstance(run, Run) else None
+
+
+def missed_delivery(trace: Trace, node: str, post: Delivery) -> list[Event]:
+    """Return the event after which a node could have delivered a post, followed by the post's arrival.
+
+    If no message with the post's text reached the node, the result is the event at which the post was written.
+    """
+    # A solution may define its own messages, so the text can be in any field.
+    arrivals = [event for event in trace if event.kind == "deliver" and repr(post.text) in repr(event.body)]
+    requests = [event for event in arrivals if event.node == post.author and event.type == Say.__name__]
+    if len(requests) < post.number:
+        return []
+    written = requests[post.number - 1]
+    later_sends = {event.id for event in trace if event.kind == "send" and event.clock > written.clock}
+    copies = [event for event in arrivals if event.node == node and event.src in NODES and event.cause in later_sends]
+    if node == post.author or not copies:
+        return [written]
+    causes = {cause for cause, line in deliveries_at(trace, post.author).items() if line.clock < written.clock}
+    for cause, line in reversed(deliveries_at(trace, node).items()):
+        if cause in causes and line.clock > copies[0].clock:
+            return [line, copies[0]]
+    return copies[:1]
 
 
 def posts_in(run: Run | View) -> Counter[tuple[str, str]]:

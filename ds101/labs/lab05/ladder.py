@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Any
+from collections.abc import Sequence
+from itertools import zip_longest
+from typing import Any, NoReturn
 
 from ds101.labs.functions.isolated_call import Returned
+from ds101.labs.lab05.analysis import Delivery, deliveries_at, missed_delivery
 from ds101.labs.lab05.given import Look, Said, Say, Stamped
 from ds101.labs.lab05.harness import PROBE_TIMEOUT, Vector
 from ds101.labs.lab05.scenarios import MAX_BATCHING
 from ds101.labs.ladders import Example, Ladder
+from ds101.labs.ladders.headlines import shown
 from ds101.labs.specification import Parts
 from ds101.model.node import Node
 
@@ -41,10 +45,11 @@ def _expect_increasing(example: Example, *events: str | int) -> None:
     earlier: list[int] = []
     for method, received in map(_call_for, events):
         time = _record(example, clock, method, *received)
-        example.require(type(time) is int, f"{method} should have returned a timestamp, which is an int.")
+        if type(time) is not int:
+            example.fail(f"{method} returned {shown(time)}. It should have returned a timestamp, which is an int.")
         earlier.extend(received)
         if earlier and time <= max(earlier):
-            example.fail(f"The timestamp should have been greater than {max(earlier)}.")
+            example.fail(f"{method} returned {time}. The timestamp should have been greater than {max(earlier)}.")
         earlier.append(time)
 
 
@@ -101,14 +106,20 @@ def _expect_vectors(example: Example, *events: str | Vector) -> None:
         kept.extend((vector, dict(vector)) for vector in received)
         vector = _record(example, clock, method, *received)
         is_vector = isinstance(vector, dict) and set(vector) == set(NODES) and set(map(type, vector.values())) == {int}
-        example.require(is_vector, f"{method} should have returned a dict with an int for each of n1, n2 and n3.")
+        if not is_vector:
+            expected = "a dict with an int for each of n1, n2 and n3"
+            example.fail(f"{method} returned {shown(vector)}. It should have returned {expected}.")
         for now, original in kept:
-            example.require(now == original, f"This call changed an earlier event's vector from {original} to {now}.")
+            example.require(now == original, f"{method} changed an earlier event's vector from {original} to {now}.")
         if kept:
             own, *others = (max(original[node] for _, original in kept) for node in NODES)
-            example.require(vector["n1"] > own, f"The entry for n1 should have been greater than {own}.")
+            if vector["n1"] <= own:
+                example.fail(
+                    f"{method} returned {vector['n1']} for n1. That entry should have been greater than {own}."
+                )
             for node, count in zip(NODES[1:], others, strict=True):
-                example.require(vector[node] == count, f"The entry for {node} should have been {count}.")
+                if vector[node] != count:
+                    example.fail(f"{method} returned {vector[node]} for {node}. That entry should have been {count}.")
         kept.append((vector, dict(vector)))
     # Every value that leaves a sandbox is a copy, so only code that runs inside it can see a vector change.
     clock_type = example.parts["VectorClock"]
@@ -119,7 +130,7 @@ def _expect_vectors(example: Example, *events: str | Vector) -> None:
 
 def _expect_relation(example: Example, a: Vector, b: Vector, expected: str) -> None:
     answer = example.evaluate(f"relation({a}, {b})", example.parts["relation"], dict(a), dict(b))
-    example.require(answer == expected, f"relation should have returned {expected!r}.")
+    example.require(answer == expected, f"relation returned {shown(answer)}. It should have returned {expected!r}.")
 
 
 @VECTOR_LADDER.step
@@ -182,10 +193,12 @@ def _sort(example: Example, *log: Stamped) -> str:
     call = f"total_order([{', '.join(entry.event for entry in log)}])"
     result = example.evaluate(call, example.parts["total_order"], list(log))
     is_log = isinstance(result, list) and all(isinstance(entry, Stamped) for entry in result)
-    example.require(is_log, "total_order should have returned a list of the log's entries.")
+    if not is_log:
+        example.fail(f"total_order returned {shown(result)}. It should have returned a list of the log's entries.")
     order = f"[{', '.join(str(entry.event) for entry in result)}]"
     example.lines[-1] = f"{call} → {order}"
-    example.require(Counter(result) == Counter(log), "The list should have had each entry once, unchanged.")
+    is_complete = Counter(result) == Counter(log)
+    example.require(is_complete, f"total_order returned {order}. The list should have had each entry once, unchanged.")
     return order
 
 
@@ -201,7 +214,9 @@ def puts_causes_first(example: Example) -> None:
         Stamped("n1.1", "n1", 2, 95.0, "receive"),
     )
     example.lines.extend(map(repr, log))
-    example.require(_sort(example, *log) == "[n2.1, n1.1, n1.2]", "The order should have been [n2.1, n1.1, n1.2].")
+    order = _sort(example, *log)
+    expected = "[n2.1, n1.1, n1.2]"
+    example.require(order == expected, f"total_order returned {order}. The order should have been {expected}.")
 
 
 @ORDER_LADDER.step
@@ -212,8 +227,10 @@ def breaks_ties(example: Example) -> None:
     """
     log = (Stamped("n1.1", "n1", 1, 100.0, "send"), Stamped("n2.1", "n2", 1, 100.0, "send"))
     example.lines.extend(map(repr, log))
-    is_same = _sort(example, *log) == _sort(example, *reversed(log))
-    example.require(is_same, "The two calls got the same entries, so they should have returned the same order.")
+    first = _sort(example, *log)
+    second = _sort(example, *reversed(log))
+    happened = f"total_order returned {first} and then {second} for the same entries."
+    example.require(first == second, f"{happened} It should have returned the same order.")
 
 
 # Task 4. A solution may send any messages and relay the posts of others, so the steps look only at the screens.
@@ -247,7 +264,30 @@ def _await_delayed_posts(example: Example, longest_delay: float) -> None:
 def _expect_screen(example: Example, node: str, *posts: tuple[str, str]) -> None:
     screen = list(map(tuple, example.world.call(node, Look()).screen))
     example.note(f"{node}'s screen shows {screen}.")
-    example.require(screen == list(posts), f"{node}'s screen should have shown {list(posts)}.")
+    if screen != list(posts):
+        _reject_screen(example, node, screen, posts)
+
+
+def _reject_screen(example: Example, node: str, screen: Sequence[object], posts: Sequence[tuple[str, str]]) -> NoReturn:
+    """End the step at the first delivery that is wrong or missing. The reply with the screen is only a probe."""
+    trace = example.world.trace
+    deliveries = deliveries_at(trace, node)
+    wanted = [Delivery(*post, posts[:index].count(post) + 1) for index, post in enumerate(posts)]
+    expected = f"Its screen should have shown {list(posts)}."
+    for post, due in zip_longest(deliveries, wanted):
+        if post is None:
+            example.fail(f"{node} did not deliver {due}. {expected}", about=missed_delivery(trace, node, due))
+        if post == due:
+            continue
+        if post in wanted:
+            happened = f"{post} before {due}"
+        elif post.number > 1:
+            happened = f"{post.author}'s post {post.text!r} again"
+        else:
+            happened = f"a post with author={post.author!r} and text={post.text!r}"
+        written = deliveries_at(trace, post.author).get(post._replace(number=1))
+        example.fail(f"{node} delivered {happened}. {expected}", about=[deliveries[post], written])
+    example.fail(f"{node}'s screen showed {shown(screen)}. {expected}", about=[])
 
 
 @BROADCAST_LADDER.step
@@ -256,7 +296,10 @@ def delivers_own_post(example: Example) -> None:
 
     Replace the stub in `start`, even if you need no attributes yet. In `say`, call `self.deliver`.
     """
-    example.expect("n1", Say("Hello"), Said((("n1", "Hello"),)))
+    posts = (("n1", "Hello"),)
+    reply = example.expect("n1", Say("Hello"), Said)
+    if reply.screen != posts:
+        _reject_screen(example, "n1", reply.screen, posts)
 
 
 @BROADCAST_LADDER.step

@@ -5,13 +5,20 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from functools import partial
 from itertools import combinations, permutations
+from operator import itemgetter
+from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.explorer import View
+from ds101.history import Operation
 from ds101.labs.lab05.analysis import (
+    Delivery,
     HappensBefore,
     Pairs,
+    delivery_of,
     is_ahead,
+    logged_events,
+    missed_delivery,
     posts_in,
     screens_in,
     states_of,
@@ -38,12 +45,14 @@ lamport_property = partial(
 )
 
 
-def _check_increasing(pairs: Pairs, failure: str, unexercised: str) -> CheckResult:
+def _check_increasing(run: Run | View, pairs: Pairs, failure: str, unexercised: str) -> CheckResult:
     """Check that the timestamp increases in each pair. `failure` is a template with a field for each event."""
     is_exercised = False
     for a, b in pairs:
         if a.stamp >= b.stamp:
-            return broken(failure.format(f"{a.name} (time {a.stamp})", f"{b.name} (time {b.stamp})"))
+            events = (f"{a.name} (time {a.stamp})", f"{b.name} (time {b.stamp})")
+            expected = f"The time of {b.name} should have been greater than {a.stamp}."
+            return broken(f"{failure.format(*events)} {expected}", about=logged_events(run, b, a))
         is_exercised = True
     return holds() if is_exercised else inconclusive(unexercised)
 
@@ -58,7 +67,7 @@ def _check_increasing(pairs: Pairs, failure: str, unexercised: str) -> CheckResu
 def send_before_receive(run: Run | View) -> CheckResult:
     """The event that sends a message has a smaller timestamp than every event that receives it."""
     failure = "The message sent at {} was received at {}."
-    return _check_increasing(HappensBefore(run).messages(), failure, "No message arrived.")
+    return _check_increasing(run, HappensBefore(run).messages(), failure, "No message arrived.")
 
 
 @lamport_property(
@@ -70,7 +79,7 @@ def send_before_receive(run: Run | View) -> CheckResult:
 def local_monotonicity(run: Run | View) -> CheckResult:
     """Of any two events on the same node, the earlier one has the smaller timestamp."""
     failure = "{} comes directly before {} on the same node."
-    return _check_increasing(HappensBefore(run).local_steps(), failure, "No node had two events.")
+    return _check_increasing(run, HappensBefore(run).local_steps(), failure, "No node had two events.")
 
 
 @lamport_property(
@@ -82,7 +91,8 @@ def local_monotonicity(run: Run | View) -> CheckResult:
 )
 def clock_condition(run: Run | View) -> CheckResult:
     """If event a happened before event b, then their Lamport timestamps satisfy L(a) < L(b)."""
-    return _check_increasing(HappensBefore(run).steps(), "{} happened before {}.", "No event happened before another.")
+    failure = "{} happened before {}."
+    return _check_increasing(run, HappensBefore(run).steps(), failure, "No event happened before another.")
 
 
 # Task 2: vector timestamps capture the happens-before relation exactly (Fidge, 1988; Mattern, 1989).
@@ -116,7 +126,7 @@ def vector_clock_condition(run: Run | View) -> CheckResult:
     for a, b in steps:
         if is_ahead(a.stamp, b.stamp) or not is_ahead(b.stamp, a.stamp):
             vectors = f"{format_stamp(a.stamp)} is not less than {format_stamp(b.stamp)}"
-            return broken(f"{a.name} happened before {b.name}, but {vectors}.")
+            return broken(f"{a.name} happened before {b.name}, but {vectors}.", about=logged_events(run, b, a))
     return holds() if steps else inconclusive("No event happened before another.")
 
 
@@ -139,7 +149,8 @@ def converse_clock_condition(run: Run | View) -> CheckResult:
                 rule = ORDER_IMPLIES_CAUSALITY if is_ahead(b.stamp, a.stamp) else DISTINCT_VECTORS
                 comparison = "less than" if is_ahead(b.stamp, a.stamp) else "equal to"
                 vectors = f"{format_stamp(a.stamp)} is {comparison} {format_stamp(b.stamp)}"
-                return broken(f"{a.name} did not happen before {b.name}, but {vectors}.", rule=rule)
+                headline = f"{a.name} did not happen before {b.name}, but {vectors}."
+                return broken(headline, rule=rule, about=logged_events(run, b, a))
     return holds() if len(events.by_name) > 1 else inconclusive("There were fewer than two events.")
 
 
@@ -193,7 +204,8 @@ def consistency_with_causality(run: Run | View) -> CheckResult:
         for a, b in steps:  # A log contains all the causes of its events, so the direct steps suffice.
             if b in positions:
                 if positions[b] < positions[a]:
-                    return broken(f"{reply.src} put {b} before {a}, but {a} happened before {b}.")
+                    send = getattr(reply, "event", None)  # The model checker's messages have no events.
+                    return broken(f"{reply.src} put {b} before {a}, but {a} happened before {b}.", about=send)
                 is_exercised = True
     return holds() if is_exercised else inconclusive("No sorted log had an event that happened before another.")
 
@@ -209,15 +221,16 @@ def agreement_on_order(run: Run | View) -> CheckResult:
     """All nodes sort any two events into the same order, regardless of the order in which they learned about them and
     of the other events that they know.
     """
-    logs = [(reply.src, reply.body.events) for reply in run.sent(Sorted)]
     is_exercised = False
-    for (first, first_log), (second, second_log) in combinations(logs, 2):
-        shared = set(first_log) & set(second_log)
-        orders = ([event for event in log if event in shared] for log in (first_log, second_log))
+    replies: list[Any] = list(run.sent(Sorted))
+    for first, second in combinations(replies, 2):
+        shared = set(first.body.events) & set(second.body.events)
+        orders = ([event for event in reply.body.events if event in shared] for reply in (first, second))
         for a, b in zip(*orders, strict=True):
             if a != b:
-                return broken(f"{first} put {a} before {b}, but {second} put {b} before {a}.")
-        is_exercised |= len(shared) > 1 and first != second
+                sends = [second.event, first.event] if isinstance(run, Run) else []
+                return broken(f"{first.src} put {a} before {b}, but {second.src} put {b} before {a}.", about=sends)
+        is_exercised |= len(shared) > 1 and first.src != second.src
     return holds() if is_exercised else inconclusive("No two nodes sorted the same events.")
 
 
@@ -251,15 +264,18 @@ NO_CREATION = Requirement(
 )
 def immediate_self_delivery(run: Run | View) -> CheckResult:
     """A node delivers its own post before `say` returns."""
-    copies = defaultdict[tuple[str, str], list[int]](list)  # How often each reply's screen shows the new post.
+    # Each call, with the number of times that its reply's screen shows the new post.
+    copies = defaultdict[tuple[str, str], list[tuple[int, Operation]]](list)
     for call in run.history:
         if isinstance(call.reply, Said):
             post = (call.node, call.request.text)
-            copies[post].append(list(map(tuple, call.reply.screen)).count(post))
+            count = list(map(tuple, call.reply.screen)).count(post)
+            copies[post].append((count, call))
     for (node, text), counts in copies.items():
-        for number, count in enumerate(sorted(counts), start=1):
+        for number, (count, call) in enumerate(sorted(counts, key=itemgetter(0)), start=1):
             if count < number:
-                return broken(f"{node} posted {text!r}{' again' if count else ''}, but `say` did not deliver it.")
+                headline = f"{node} posted {text!r}{' again' if count else ''}, but `say` did not deliver it."
+                return broken(headline, about=call)
     return holds() if copies else inconclusive(NO_POSTS)
 
 
@@ -279,7 +295,9 @@ def integrity(run: Run | View) -> CheckResult:
                 rule = NO_DUPLICATION if count else NO_CREATION
                 written = f"wrote it only {_times(count)}" if count else "never wrote it"
                 return broken(
-                    f"{node} delivered {author}'s post {text!r} {_times(number)}, but {author} {written}.", rule=rule
+                    f"{node} delivered {author}'s post {text!r} {_times(number)}, but {author} {written}.",
+                    rule=rule,
+                    about=[delivery_of(run, node, Delivery(author, text, copy)) for copy in (number, count)],
                 )
             is_exercised |= author != node
     return holds() if is_exercised else inconclusive("No post reached another node's screen.")
@@ -303,7 +321,8 @@ def causal_delivery(run: Run | View) -> CheckResult:
             if last_cause and post.author == author and positions[post] < never:
                 if positions[post] < positions[last_cause]:
                     cause = f"{last_cause}, which was on {author}'s screen when {author} wrote its post"
-                    return broken(f"{node} delivered {post} before {cause}.")
+                    about = [delivery_of(run, node, post), delivery_of(run, author, post)]
+                    return broken(f"{node} delivered {post} before {cause}.", about=about)
                 is_exercised = True
             last_cause = max(last_cause or post, post, key=positions.__getitem__)
     return holds() if is_exercised else inconclusive("No post that reached another node depended on an earlier one.")
@@ -329,7 +348,8 @@ def eventual_delivery(run: Run) -> CheckResult:
             count = delivered[author, text]
             outcome = f"delivered it only {_times(count)}" if count else "never delivered it"
             written = f"{author} posted {text!r} {_times(posts[author, text])}"
-            return broken(f"{written} and all messages have arrived, but {node} {outcome}.")
+            about = missed_delivery(run.trace, node, Delivery(author, text, count + 1))
+            return broken(f"{written} and all messages have arrived, but {node} {outcome}.", about=about)
     return holds() if posts and len(run.states) > 1 else inconclusive(NO_POSTS)
 
 

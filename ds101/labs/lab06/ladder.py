@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from itertools import pairwise
 from math import ceil
+from typing import NoReturn
 
-from ds101.event import base_name
+from ds101.event import Event, base_name
 from ds101.labs.lab06.given import LOCK, STORE, Acquire, Granted, Read, Refused, Release, Save, Text, Write, Written
 from ds101.labs.ladders import Example, Ladder, Peer, Sent
+from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import with_settings
+from ds101.model.messages import Message
 from ds101.model.node import Node
 from ds101.units import Seconds
 from ds101.world.client import PendingCall
@@ -23,6 +26,12 @@ HOLDER = "n1"
 
 def _configured(parts: Parts, name: str) -> type[Node]:
     return with_settings(parts[name], LEASE=LEASE, DRIFT=DRIFT, RENEWAL=RENEWAL)
+
+
+def _latest(example: Example, node: str, *kinds: str, of: type | None = None) -> Event | None:
+    """Return a node's latest event of these kinds, optionally for one type of message."""
+    events = (event for event in reversed(example.world.trace.events) if event.node == node and event.kind in kinds)
+    return next((event for event in events if of is None or event.type == of.__name__), None)
 
 
 # Task 1
@@ -78,6 +87,29 @@ SERVICE_LADDER = Ladder(
 )
 
 
+def _turn_before(example: Example, grant: Sent[Granted] | None = None) -> list[Event]:
+    """Return the events that may have ended the turn before a grant, latest first, and then the previous grant."""
+    events: dict[str, Event] = {}
+    for event in example.world.trace:
+        if grant and event == grant.event:
+            break
+        match event.kind, event.type:
+            case ("send", "Granted") | ("start", _) if event.node == LOCK:
+                events = {event.kind: event}
+            case ("deliver", "Release") | ("fire" | "restart", _):
+                events[event.kind] = event
+    return list(reversed(events.values()))
+
+
+def _reject(example: Example, grant: Sent[Granted], message: str) -> NoReturn:
+    example.fail(message, about=[grant, _turn_before(example, grant)])
+
+
+def _expect_no_grant(example: Example, node: str, reason: str) -> None:
+    for grant in example.sent(Granted, receiver=node):
+        _reject(example, grant, f"{node} was granted the lock {reason}.")
+
+
 def _ask(example: Example, node: str) -> None:
     example.send(node, LOCK, Acquire(round(example.world.now, 4)), wait=ROUND)
 
@@ -91,11 +123,18 @@ def _obtain(example: Example, node: str, within: Seconds = 3 * ROUND) -> Sent[Gr
             example.lines[first_line + 1 : -1] = [f"{node} keeps sending Acquire."]
         if answers := example.sent(Granted, receiver=node, after=start):
             break
-    example.require(answers, f"{node} should have received Granted within {within:.2f} s of this request.")
+    if not answers:
+        example.fail(
+            f"{LOCK} did not answer {node}'s Acquire. It should have sent Granted within {within:.2f} s.",
+            about=[_latest(example, LOCK, "deliver", of=Acquire), _turn_before(example)],
+        )
     asked_at = answers[0].message.asked_at
+    requested = [request.message.asked_at for request in example.sent(Acquire, sender=node)]
     example.require(
-        asked_at in [request.message.asked_at for request in example.sent(Acquire, sender=node)],
-        f"The grant should have repeated the asked_at of {node}'s request, but it has {round(asked_at, 9)}.",
+        asked_at in requested,
+        f"{LOCK} sent Granted with asked_at={round(asked_at, 9)}. "
+        f"It should have repeated the asked_at of {node}'s request, {requested[-1]}.",
+        about=answers[0],
     )
     return answers[0]
 
@@ -104,22 +143,30 @@ def _first_turn(example: Example) -> int:
     """Let n1 acquire the lock once the service's initial wait is over, and return its token."""
     example.note(f"LEASE is {LEASE} s, and RENEWAL is {RENEWAL} s.")
     example.wait(1.25 * LEASE)
-    token = _obtain(example, "n1").message.token
-    example.require(token > 0, f"The token should have been positive, but it is {token}.")
+    grant = _obtain(example, "n1")
+    token = grant.message.token
+    if token <= 0:
+        _reject(example, grant, f"{LOCK} sent Granted with token={token}. The token should have been positive.")
     return token
 
 
 def _next_turn(example: Example, node: str, earlier: int, within: Seconds = 3 * ROUND) -> Sent[Granted]:
     grant = _obtain(example, node, within)
-    example.require(grant.message.token > earlier, f"{node}'s new turn should have had a token higher than {earlier}.")
+    token = grant.message.token
+    if token <= earlier:
+        _reject(
+            example, grant, f"{node}'s new turn has token={token}. It should have had a token higher than {earlier}."
+        )
     return grant
 
 
 def _renew(example: Example, token: int) -> None:
     """Let n2 request the lock in vain while n1 renews its lease."""
     _ask(example, "n2")
-    example.require(not example.sent(Granted, receiver="n2"), "n2 was granted the lock while n1 held it.")
-    example.require(_obtain(example, "n1").message.token == token, f"The renewal should have kept the token {token}.")
+    _expect_no_grant(example, "n2", "while n1 held it")
+    grant = _obtain(example, "n1")
+    if grant.message.token != token:
+        _reject(example, grant, f"n1's renewal has token={grant.message.token}. It should have kept the token {token}.")
 
 
 def _take_over(example: Example, token: int, within: Seconds) -> None:
@@ -127,7 +174,8 @@ def _take_over(example: Example, token: int, within: Seconds) -> None:
     expiry = example.sent(Granted, receiver="n1")[-1].message.asked_at + LEASE
     example.note(f"n1 stops renewing its lease, which lasts until {expiry:.2f} s.")
     grant = _next_turn(example, "n2", token, within)
-    example.require(grant.at >= expiry, f"n2 was granted the lock at {grant.at:.2f} s, while n1 still held it.")
+    if grant.at < expiry:
+        _reject(example, grant, f"n2 was granted the lock at {grant.at:.2f} s, but n1 had it until {expiry:.2f} s.")
 
 
 @SERVICE_LADDER.step
@@ -158,7 +206,7 @@ def releases(example: Example) -> None:
     example.send("n1", LOCK, Release(token), wait=ROUND)
     _next_turn(example, "n2", token)
     _ask(example, "n3")
-    example.require(not example.sent(Granted, receiver="n3"), "n3 was granted the lock while n2 held it.")
+    _expect_no_grant(example, "n3", "while n2 held it")
 
 
 @SERVICE_LADDER.step
@@ -197,13 +245,18 @@ def queues(example: Example) -> None:
     token = _first_turn(example)
     for node in ("n3", "n2", "n3"):
         _ask(example, node)
-    latest = example.sent(Acquire, sender="n3")[-1].message.asked_at
+    retry = example.sent(Acquire, sender="n3")[-1]
     example.send("n1", LOCK, Release(token), wait=ROUND)
     _ask(example, "n2")
-    example.require(not example.sent(Granted, receiver="n2"), "n2 was granted the lock, but n3 had asked first.")
+    for grant in example.sent(Granted, receiver="n2"):
+        example.fail("n2 was granted the lock, but n3 had asked first.", about=[grant, retry])
     token = _next_turn(example, "n3", token).message.token
-    asked_at = example.sent(Granted, receiver="n3")[0].message.asked_at
-    example.require(asked_at >= latest, f"n3's grant has asked_at={asked_at}, but its latest request had {latest}.")
+    grant = example.sent(Granted, receiver="n3")[0]
+    example.require(
+        grant.message.asked_at >= retry.message.asked_at,
+        f"n3's grant has asked_at={grant.message.asked_at}, but its latest request had {retry.message.asked_at}.",
+        about=[grant, retry],
+    )
     example.send("n3", LOCK, Release(token), wait=ROUND)
     _next_turn(example, "n2", token)
 
@@ -242,8 +295,24 @@ HOLDER_LADDER = Ladder("Holder", nodes=lambda parts: {LOCK: Peer, HOLDER: _confi
 def _latest_request(example: Example) -> Sent[Acquire]:
     example.world.wait(MOMENT)
     recent = example.sent(Acquire, receiver=LOCK, since=example.world.now - ROUND, resent=False)
-    example.require(recent, f"By {example.world.now:.2f} s, {HOLDER} should have sent a new Acquire to {LOCK}.")
+    if not recent:
+        since = max(0.0, example.world.now - ROUND)
+        for request in example.sent(Acquire, since=since):
+            happened = f"{HOLDER} sent {request.message} to {request.receiver} at {request.at:.2f} s."
+            example.fail(f"{happened} It should have sent {LOCK} an Acquire with the current time.", about=request)
+        _reject_gap(example, since, example.world.now)
     return recent[-1]
+
+
+def _reject_gap(example: Example, begin: Seconds, end: Seconds) -> NoReturn:
+    """End the step at the last handler that could have sent or scheduled the missing request."""
+    earlier = [event for event in example.world.trace if event.node == HOLDER and event.at < end]
+    chances = [event for event in earlier if event.kind in ("start", "fire", "cancel")]
+    example.fail(
+        f"{HOLDER} sent no Acquire between {begin:.2f} s and {end:.2f} s. "
+        f"It should have sent one at its start and then every {RENEWAL} s (RENEWAL).",
+        about=chances[-1:],
+    )
 
 
 def _grant(example: Example, request: Sent[Acquire], token: int) -> None:
@@ -263,7 +332,16 @@ def _save(example: Example, text: str, token: int, sender: str = "c1") -> tuple[
     for refusal in example.sent(Refused, sender=HOLDER, after=start)[:1]:
         example.note(f"{HOLDER} → {refusal.receiver}: {refusal.message}")
     expected = Write(text, token, client)
-    example.require(expected in writes, f"{HOLDER} should have sent {expected} to the store.")
+    if expected not in writes:
+        grant = _latest(example, HOLDER, "deliver", of=Granted)
+        for sent in example.sent(Write, receiver=STORE, after=start):
+            example.fail(mismatch(HOLDER, sent.message, expected), about=[sent, grant])
+        expectation = f"It should have sent {expected} to the store."
+        for other in example.sent(Message, sender=HOLDER, after=start):
+            if isinstance(other.message, Write | Written | Refused):
+                happened = f"{HOLDER} sent {type(other.message).__name__} to {other.receiver}."
+                example.fail(f"{happened} {expectation}", about=[other, grant])
+        example.fail(f"{HOLDER} sent no Write for the Save. {expectation}", about=[call, grant])
     return call, client
 
 
@@ -286,10 +364,8 @@ def repeats(example: Example) -> None:
     example.wait(5 * RENEWAL)
     times = [request.at for request in example.sent(Acquire, receiver=LOCK)]
     for earlier, later in pairwise([0.0, *times, example.world.now]):
-        example.require(
-            later - earlier <= ROUND,
-            f"{HOLDER} sent no Acquire between {earlier:.2f} s and {later:.2f} s, although RENEWAL is {RENEWAL} s.",
-        )
+        if later - earlier > ROUND:
+            _reject_gap(example, earlier, later)
 
 
 @HOLDER_LADDER.step
@@ -299,8 +375,11 @@ def refuses(example: Example) -> None:
     The holder has no lease when it starts. Reply `Refused(client)` at once.
     """
     example.note(f"{HOLDER} has not received a grant.")
-    example.expect(HOLDER, Save("Platform 4"), Refused, timeout=MOMENT)
-    example.require(not example.sent(Write), f"{HOLDER} sent a Write, although it had no lease.")
+    request = Save("Platform 4")
+    reply = example.call(HOLDER, request, timeout=MOMENT)
+    for write in example.sent(Write):
+        example.fail(f"{HOLDER} sent a Write, although it had no lease.", about=write)
+    example.require(isinstance(reply, Refused), mismatch(HOLDER, reply, Refused, to=request), about=request)
 
 
 @HOLDER_LADDER.step
@@ -325,11 +404,18 @@ def relays(example: Example) -> None:
     third = _save(example, "Platform 2", 7, sender="c3")
     for (call, client), reply in ((second, Written), (first, Written), (third, Refused)):
         start = example.mark()
-        example.send(STORE, HOLDER, reply(client))
-        receivers = {each.receiver for each in example.sent(reply, sender=HOLDER, after=start)} - {HOLDER}
-        if receivers and base_name(client) not in receivers:
-            example.fail(f"{HOLDER} sent the {reply.__name__} for {base_name(client)} to {min(receivers)} instead.")
-        example.expect_reply(call, reply(client), timeout=MOMENT)
+        answer = reply(client)
+        example.send(STORE, HOLDER, answer)
+        relayed = [sent for sent in example.sent(reply, sender=HOLDER, after=start) if sent.receiver != HOLDER]
+        name = base_name(client)
+        if relayed and all(sent.receiver != name for sent in relayed):
+            wrong = relayed[0]
+            example.fail(f"{HOLDER} sent the {reply.__name__} for {name} to {wrong.receiver} instead.", about=wrong)
+        received = example.reply_to(call, timeout=MOMENT)
+        if received is None:
+            example.fail(f"{HOLDER} received {answer} from the store, but did not relay it to {name}.", about=answer)
+        is_unchanged = isinstance(received, reply) and received.client == client
+        example.require(is_unchanged, mismatch(HOLDER, received, answer), about=call)
 
 
 @HOLDER_LADDER.step
@@ -346,10 +432,17 @@ def stops_in_time(example: Example) -> None:
     example.world.wait(request.at + LEASE / DRIFT + MOMENT - example.world.now)
     expired = example.mark()
     example.note(f"It is now {example.world.now:.2f} s, and LEASE / DRIFT is {LEASE / DRIFT:g} s.")
-    example.start(HOLDER, Save("Platform 9"))
+    save = Save("Platform 9")
+    call = example.start(HOLDER, save)
     example.world.wait(MOMENT)
-    example.require(not example.sent(Write, after=expired), f"{HOLDER} sent a Write after its lease had expired.")
-    example.require(example.sent(Refused, after=expired), "The reply should have been Refused(...).")
+    for write in example.sent(Write, after=expired):
+        example.fail(
+            f"{HOLDER} sent a Write at {write.at:.2f} s. "
+            f"It should have stopped using its lease at {request.at + LEASE / DRIFT:.2f} s.",
+            about=[write, _latest(example, HOLDER, "deliver", of=Granted)],
+        )
+    if not example.sent(Refused, after=expired):
+        example.fail(mismatch(HOLDER, call.operation.reply, Refused, to=save), about=call)
 
 
 @HOLDER_LADDER.step

@@ -25,7 +25,7 @@ from ds101.labs.lab06.analysis import (
     LockModel,
     essential_events,
 )
-from ds101.labs.lab06.given import STORE, Read, Refused, Text, Write, Written
+from ds101.labs.lab06.given import STORE, Granted, Read, Refused, Text, Write, Written
 from ds101.labs.lab06.scenarios import AUDITOR
 from ds101.labs.lab06.stages import HOLDER_SIMULATION, LATE_REFUSALS, LOCK_SIMULATION, STORE_STAGES, SYSTEM_STAGES
 from ds101.labs.specification import display_name_of, property_of
@@ -112,7 +112,8 @@ def fencing(run: Any) -> CheckResult:
             if newer.request.token > stale.request.token and known_at <= stale.began:
                 return broken(
                     f"The store accepted {stale.request.text!r} with token {stale.request.token} after it had "
-                    f"accepted {newer.request.text!r} with token {newer.request.token}."
+                    f"accepted {newer.request.text!r} with token {newer.request.token}.",
+                    about=[stale, newer],
                 )
     is_verified = accepted and any(isinstance(operation.reply, Refused) for operation in run.history)
     return holds() if is_verified else inconclusive("No write with a stale token was refused.")
@@ -138,16 +139,19 @@ def durable_writes(run: Any) -> CheckResult:
             continue
         is_read = isinstance(request, Read)
         if not (isinstance(reply, Text) if is_read else reply in (Written(request.client), Refused(request.client))):
-            return broken(f"The store replied {reply} to {request}.", rule=MATCHING_REPLY)
+            expected = "Text" if is_read else f"Written or Refused with client={request.client!r}"
+            headline = f"The store replied {reply} to a {type(request).__name__}. It should have replied {expected}."
+            return broken(headline, rule=MATCHING_REPLY, about=operation)
         if isinstance(reply, Refused) and not any(
             write.request.token > request.token and write.began <= operation.ended for write in writes
         ):
             return broken(
                 f"The store refused a write with token {request.token}, but it had received no higher token.",
                 rule=ACCEPTS_CURRENT_TOKEN,
+                about=operation,
             )
     if isinstance(run, Run) and run.trace.timed and (ignored := next(_unanswered(run), None)):
-        return broken(f"The store did not reply to {ignored.request}.", rule=ANSWERS_EVERY_REQUEST)
+        return broken(f"The store did not reply to {ignored.request}.", rule=ANSWERS_EVERY_REQUEST, about=ignored)
     result: CheckResult = linearizable(list(_as_register(run.history)), Register(initial=""))
     if result.verdict is Verdict.HOLDS and not any(getattr(operation.reply, "text", "") for operation in run.history):
         return inconclusive("No read returned a text that had been written.")
@@ -251,6 +255,18 @@ ONE_WRITER_PER_TOKEN = Requirement(
 )
 
 
+def _first_grants(run: Run, *writes: Event) -> list[Event]:
+    """Return the grants that gave these writes their tokens, latest first, or the send of a write that had none."""
+    grants = []
+    for write in writes:
+        sent = run.sent(Granted, token=write.body["token"])
+        grant = next((grant.event for grant in sent if grant.dst == write.src), None)
+        if grant is None:
+            return [event for event in run.trace if event.id == write.cause]
+        grants.append(grant)
+    return sorted(grants, key=lambda event: event.at, reverse=True)
+
+
 def _holder_result(run: Run, title: str) -> CheckResult:
     model = run.analysis(HolderModel)
     return model.violations.get(title, holds() if model.writes else inconclusive("The holder never wrote."))
@@ -307,11 +323,14 @@ def system_fencing(run: Run) -> CheckResult:
             newest = accepted[max(accepted)] if accepted else write
             if (token, write.src) != (newest.body["token"], newest.src) and token <= newest.body["token"]:
                 rule = NO_EARLIER_TURN if token < newest.body["token"] else ONE_WRITER_PER_TOKEN
+                # The store has to accept an equal token, so the grants are to blame if two nodes have the same one.
+                about = [event, newest] if rule is NO_EARLIER_TURN else _first_grants(run, write, newest)
                 return broken(
                     f"The store accepted a write from {write.src} with token {token} after one from {newest.src} with "
                     f"token {newest.body['token']}.",
                     evidence=Span(newest.at - ROUNDING, event.at),
                     rule=rule,
+                    about=about,
                 )
             accepted[token] = write
             acknowledged.add((write.body["client"], token))
@@ -335,5 +354,6 @@ def system_liveness(run: Run) -> CheckResult:
     if any(isinstance(audit.reply, Written) for audit in audits):
         return holds()
     replies = {audit.node: f"{audit.node} replied {audit.reply or 'nothing'}" for audit in audits}
-    headline = f"No holder accepted a write after the last fault: {', '.join(replies.values())}."
-    return broken(headline, evidence=Span(audits[0].began, run.ended_at))
+    headline = f"No holder accepted a write after the last fault.\n{', '.join(replies.values())}."
+    unanswered = [audit for audit in audits if audit.outcome == "info"]  # Any one of the refusals may be correct.
+    return broken(headline, evidence=Span(audits[0].began, run.ended_at), about=unanswered[:1])

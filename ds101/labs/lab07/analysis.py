@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import reprlib
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import takewhile
 from math import inf
 
@@ -98,7 +98,18 @@ def first_reports(run: Run) -> dict[Task, Seconds]:
 
 
 def overdue_client(run: Run) -> str:
-    """Describe a client that the coordinator did not notify in time, or return an empty string.
+    """Describe a client that the coordinator did not notify in time, or return an empty string."""
+    if (call := _overdue_call(run)) is None:
+        return ""
+    client, asked_at, due = call
+    return (
+        f"{base_name(client)} sent Wait at {asked_at:.2f} s, "
+        f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."
+    )
+
+
+def _overdue_call(run: Run) -> tuple[str, Seconds, Seconds] | None:
+    """Return the address, the beginning and the deadline of a call that was not answered in time.
 
     The trace is used instead of the history, because a client may time out during a long outage.
     """
@@ -120,11 +131,8 @@ def overdue_client(run: Run) -> str:
             continue
         due = max(asked[client], stable_since(run)) + limit
         if end > due:
-            return (
-                f"{base_name(client)} sent Wait at {asked[client]:.2f} s, "
-                f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."
-            )
-    return ""
+            return client, asked[client], due
+    return None
 
 
 def ignored_assignment(run: Run) -> Event | None:
@@ -154,6 +162,65 @@ def ignored_assignment(run: Run) -> Event | None:
 
 HIDDEN_KINDS = ("set", "cancel", "change")
 HARNESS_TYPES = ("ScriptedAssignment", "ScriptedReply", "ScriptedRetry", "MockAttempt")
+
+
+def sends_of(trace: Trace, *deliveries: Event) -> list[Event | None]:
+    """Return the event that sent each of these messages."""
+    by_id: dict[str | None, Event] = {event.id: event for event in trace}
+    return [by_id.get(delivery.cause) for delivery in deliveries]
+
+
+def input_arrival(trace: Trace, report: Event) -> Event | None:
+    """Return the event at which a worker last received the input of a task before reporting that task as done."""
+    arrival = None
+    for event in takewhile(lambda event: event.id != report.id, trace):
+        is_input = (event.kind, event.type, event.node) == ("deliver", "Contents", report.node)
+        if is_input and event.body.get("task") == report.body["task"]:
+            arrival = event
+    return arrival
+
+
+def last_progress(events: Iterable[Event]) -> list[Event]:
+    """Return the event at which the coordinator last started or heard of a newly done task, and its next timeout."""
+    progress: list[Event] = []
+    reported: list[object] = []
+    for event in events:
+        if event.node != COORDINATOR:
+            continue
+        if event.kind in ("start", "restart"):
+            progress = [event]
+            reported.clear()
+        elif (event.kind, event.type) == ("deliver", "Done") and event.body.get("task") not in reported:
+            progress = [event]
+            reported.append(event.body.get("task"))
+        elif event.kind == "fire" and len(progress) == 1:
+            progress.append(event)
+    return progress
+
+
+def missed_reply(trace: Trace, client: str) -> list[Event]:
+    """Return the arrival of a client's Wait and the job's last progress. The later one had to reply, so it is first."""
+    waits = [event for event in trace if (event.kind, event.type) == ("deliver", "Wait")]
+    own = [wait for wait in waits if client in (wait.src, base_name(wait.src))]
+    return sorted([*own[:1], *last_progress(trace)[:1]], key=lambda event: event.at, reverse=True)
+
+
+def overdue_reply(run: Run) -> list[Event]:
+    """Return the events of `missed_reply` for the client that `overdue_client` describes."""
+    call = _overdue_call(run)
+    return missed_reply(run.trace, call[0]) if call else []
+
+
+def last_reaction(trace: Trace, delivery: Event) -> Event:
+    """Return the last message that a worker received as a consequence of an assignment, or the assignment itself."""
+    caused = {delivery.id}
+    last = delivery
+    for event in trace:
+        if event.cause in caused and event.node in (delivery.node, FILES):
+            caused.add(event.id)
+            if event.kind == "deliver" and event.node == delivery.node:
+                last = event
+    return last
 
 
 def protocol_events(trace: Trace) -> Trace:

@@ -6,6 +6,8 @@ import reprlib
 from collections import Counter
 from collections.abc import Callable, Sequence
 
+from ds101.event import Event
+from ds101.labs.lab07.analysis import difference, last_progress, missed_reply
 from ds101.labs.lab07.given import (
     COORDINATOR,
     COUNT,
@@ -16,17 +18,21 @@ from ds101.labs.lab07.given import (
     Finished,
     Pair,
     Read,
+    Rename,
     Renamed,
     Task,
     Wait,
     group,
 )
 from ds101.labs.lab07.harness import ConcurrentWorker, Partitioner, SequentialWorker, Where, deploy, keys_of, task_in
-from ds101.labs.ladders import Example, Ladder, Peer
+from ds101.labs.ladders import Example, Ladder, Peer, Sent
+from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.model.node import Node
+from ds101.text import join_names
 from ds101.units import Seconds
+from ds101.world.client import PendingCall
 
 TASK_TIMEOUT = 0.5  # The default of `deploy`.
 
@@ -46,7 +52,9 @@ def _expect_spread(example: Example, parts: int) -> None:
         del example.lines[2:]  # Keep the two readable keys.
         part = example.evaluate(f"part_of({reprlib.repr(key)}, {parts})", example.parts["part_of"], key, parts)
         is_valid = type(part) is int and 0 <= part < parts
-        example.require(is_valid, f"The result should have been an integer from 0 to {parts - 1}, but it is {part!r}.")
+        example.require(
+            is_valid, f"part_of returned {shown(part)}. It should have returned an integer from 0 to {parts - 1}."
+        )
         unused.discard(part)
     if unused:
         example.fail(f"None of {len(KEYS)} different keys was assigned to partition {min(unused)}.")
@@ -74,7 +82,9 @@ def agrees(example: Example) -> None:
     first, second = (world.call(node, Where(1, PARTS)).numbers for node in ("n1", "n2"))
     for key, one, other in zip(KEYS, first, second, strict=True):
         example.require(
-            one == other, f"part_of({reprlib.repr(key)}, {PARTS}) is {one} in one process, but {other} in the other."
+            one == other,
+            f"part_of({reprlib.repr(key)}, {PARTS}) is {one} in one process, but {other} in the other.",
+            about=example.world.history[-1],
         )
 
 
@@ -102,16 +112,39 @@ def _disk(example: Example) -> dict[str, list[Pair]]:
     return dict(example.world.state(FILES)["disk"].files)
 
 
+def _input_arrival(example: Example) -> list[Event]:
+    """Return the arrival of the latest task's input, or that of the task itself if no input followed."""
+    deliveries = (event for event in example.world.trace if event.kind == "deliver")
+    return [event for event in deliveries if event.type in ("Task", "Contents")][-1:]
+
+
+def _appends_to(example: Example, worker: str, file: str) -> list[Sent[Append]]:
+    return [append for append in example.sent(Append, sender=worker) if append.message.file == file]
+
+
+def _expect_appends(example: Example, worker: str) -> None:
+    message = f"{worker} sent no Append. It should have appended pairs to a temporary file."
+    example.require(_written_files(example, worker), message, about=_input_arrival(example))
+
+
 def _expect_output(example: Example, files: Sequence[str], expected: Sequence[Pair]) -> None:
     """End the step unless these files appeared atomically and together hold these pairs."""
     disk = _disk(example)
+    arrival = _input_arrival(example)
+    since = arrival[0].at if arrival else 0.0
     for file in files:
-        is_atomic = _written_files(example, "n2").count(file) <= 1
-        example.require(is_atomic, f"n2 appended directly to {file}, so a reader could have seen half of it.")
-        example.require(file in disk, f"The file {file} should have been created by a Rename, even if it is empty.")
+        direct = _appends_to(example, "n2", file)
+        if len(direct) > 1:
+            example.fail(f"n2 appended directly to {file}, so a reader could have seen half of it.", about=direct[0])
+        if file not in disk:
+            renames = example.sent(Rename, since=since)
+            happened = f"n2 renamed no file to {file}." if renames else "n2 sent no Rename."
+            expectation = f"The file {file} should have been created by a Rename, even if it is empty."
+            example.fail(f"{happened} {expectation}", about=[arrival, renames[-1:]])
         example.note(f"{file} holds {disk[file]}.")
     actual = [pair for file in files for pair in disk[file]]
-    example.require(group(actual) == group(expected), f"The task's output should have been the pairs {expected}.")
+    if error := difference(group(actual), group(expected)):
+        example.fail(error, about=arrival)
 
 
 def _expect_map_output(example: Example, split: int = 0) -> None:
@@ -130,7 +163,13 @@ def reads(example: Example) -> None:
     """
     _assign(example, FIRST_MAP)
     files = [file for read in example.sent(Read, receiver=FILES) for file in read.message.files]
-    example.require("split-0" in files, "n2 should have sent the file server a Read for ['split-0'].")
+    if "split-0" not in files:
+        expected = "It should have sent the file server a Read for ['split-0']."
+        for read in example.sent(Read):
+            example.fail(
+                f"n2 sent {read.receiver} a Read with files={shown(read.message.files)}. {expected}", about=read
+            )
+        example.fail(f"n2 sent no Read for the Task. {expected}", about=FIRST_MAP)
 
 
 @WORKER_LADDER.step
@@ -143,7 +182,12 @@ def maps(example: Example) -> None:
     _assign(example, FIRST_MAP)
     written = [(append.message.key, append.message.value) for append in example.sent(Append, receiver=FILES)]
     example.note(f"n2 appends {written or 'nothing'}.")
-    example.require(Counter(written) >= Counter(_emitted(0)), f"n2 should have appended the pairs {_emitted(0)}.")
+    if missing := Counter(_emitted(0)) - Counter(written):
+        happened = f"n2's Appends lack {list(missing.elements())}." if written else "n2 sent the file server no Append."
+        example.fail(
+            f"{happened} It should have appended every pair that map returns.\nThose pairs are {_emitted(0)}.",
+            about=_input_arrival(example),
+        )
 
 
 @WORKER_LADDER.step
@@ -164,10 +208,14 @@ def renames(example: Example) -> None:
     for split in (0, 1):
         example.send(COORDINATOR, "n2", Task("map", split), wait=4 * TASK_TIMEOUT)
     disk = _disk(example)
+    arrival = _input_arrival(example)
     for file, other in (("map-0-0", "map-1-1"), ("map-0-1", "map-1-0")):
-        example.require(disk.get(file), f"{file} should have received the keys of its partition, but it has none.")
+        if not disk.get(file):
+            example.fail(f"{file} has no keys. It should have received the keys of its partition.", about=arrival)
         for key, value in disk[file]:
-            example.require((key, value) not in disk.get(other, ()), f"The key {key!r} is in both {file} and {other}.")
+            if (key, value) in disk.get(other, ()):
+                happened = f"The key {reprlib.repr(key)} is in both {file} and {other}."
+                example.fail(f"{happened} Both tasks should have chosen the same partition.", about=arrival)
 
 
 @WORKER_LADDER.step
@@ -177,10 +225,13 @@ def reports(example: Example) -> None:
     When `Renamed` arrives, send `Done` to `COORDINATOR`. Do so again if you receive the same task again.
     """
     for task in (FIRST_MAP, Task("map", 1), FIRST_MAP):
-        reported = [task_in(answer) for answer in _assign(example, task) if isinstance(answer, Done)]
-        example.require(task in reported, f"n2 should have sent {Done(task)}.")
+        answers = [answer for answer in _assign(example, task) if isinstance(answer, Done)]
+        if not answers:
+            example.fail(f"n2 sent the coordinator no Done. It should have sent {Done(task)}.", about=task)
+        if task not in map(task_in, answers):
+            example.fail(mismatch("n2", answers[0], Done(task)), about=answers[0])
     done, renamed = example.sent(Done)[0], example.sent(Renamed)
-    example.require(renamed and renamed[0].at <= done.at, "n2 sent Done before its files had been renamed.")
+    example.require(renamed and renamed[0].at <= done.at, "n2 sent Done before its files had been renamed.", about=done)
 
 
 @WORKER_LADDER.step
@@ -211,9 +262,13 @@ def uses_own_files(example: Example) -> None:
     """
     for worker in ("n2", "n3"):
         _assign(example, FIRST_MAP, worker)
-        example.require(_written_files(example, worker), f"{worker} should have appended pairs to a temporary file.")
+        _expect_appends(example, worker)
     for file in _written_files(example, "n2"):
-        example.require(file not in _written_files(example, "n3"), f"n2 and n3 both wrote to the file {file!r}.")
+        for append in _appends_to(example, "n3", file):
+            example.fail(
+                f"n2 and n3 both wrote to the file {file!r}. Each should have used its own temporary file.",
+                about=[append, _appends_to(example, "n2", file)[0]],
+            )
 
 
 @WORKER_LADDER.step
@@ -226,7 +281,7 @@ def starts_afresh(example: Example) -> None:
     example.world.crash("n2", after=Append)
     _assign(example, FIRST_MAP)
     files = _written_files(example, "n2")
-    example.require(files, "n2 should have appended pairs to a temporary file.")
+    _expect_appends(example, "n2")
     example.note(f"n2 crashes after its first Append, to the file {files[0]!r}.")
     example.restart("n2")
     _assign(example, FIRST_MAP)
@@ -275,8 +330,42 @@ def _complete(example: Example, tasks: Sequence[Task], deadline: Seconds) -> Sec
     """End the step unless all of these tasks are done by the deadline. Return when the last one was reported."""
     reported = _run_tasks(example, tasks, deadline)
     for task in tasks:
-        example.require(task in reported, f"No worker had completed {task} after {deadline:g} s.")
+        if task not in reported:
+            assignments = _assignments_of(example, task)
+            workers = sorted({sent.receiver for sent in assignments})
+            history = f"It was assigned to {join_names(workers)}." if workers else "It was never assigned."
+            example.fail(
+                f"No worker had completed {task} after {deadline:g} s. {history}",
+                about=[last_progress(example.world.trace), assignments[:1]],
+            )
     return max(reported[task] for task in tasks)
+
+
+def _assignments_of(example: Example, task: Task) -> list[Sent[Task]]:
+    # A student's subclass of `Task` may have more fields.
+    return [sent for sent in example.sent(Task) if Task(sent.message.kind, sent.message.number) == task]
+
+
+def _expect_finished(example: Example, call: PendingCall, deadline: Seconds) -> None:
+    reply = example.reply_to(call, timeout=deadline)
+    if reply is None:
+        client = call.operation.client
+        example.fail(
+            f"{COORDINATOR} sent no reply to {client}'s Wait after the last task. It should have sent Finished().",
+            about=missed_reply(example.world.trace, client),
+        )
+    example.require(isinstance(reply, Finished), mismatch(COORDINATOR, reply, Finished), about=call)
+
+
+def _missed_retry(example: Example) -> list[Event]:
+    """Return the timeout after the last assignment to n2, if any, and the event that led to that assignment."""
+    trace = example.world.trace
+    for sent in example.sent(Task, receiver="n2")[-1:]:
+        handlers = [event for event in trace if sent.event and event.id == sent.event.cause]
+        timers = {event.id for event in trace if event.kind == "set" and event.at >= sent.at}
+        timeouts = [event for event in trace if event.node == COORDINATOR and event.kind == "fire"]
+        return [*[event for event in timeouts if event.cause in timers][:1], *handlers]
+    return last_progress(trace)
 
 
 @COORDINATOR_LADDER.step
@@ -290,10 +379,14 @@ def assigns(example: Example) -> None:
     _run_tasks(example, tasks, len(tasks) * SequentialWorker.TASK_TIME * TASK_TIMEOUT / 2)
     assigned = example.sent(Task)
     has_map = any(sent.message.kind == "map" for sent in assigned)
-    example.require(has_map, "The coordinator should have sent a worker a map task.")
+    start = next(event for event in example.world.trace if event.node == COORDINATOR)
+    happened = f"The coordinator sent {assigned[0].message if assigned else 'no Task'}."
+    example.require(has_map, f"{happened} It should have sent a worker a map task.", about=[assigned[:1], start])
     # The required speedup is possible with three of the four workers.
     busy = {sent.receiver for sent in assigned}
-    example.require(len(busy) >= 3, f"Only {len(busy)} of the 4 workers received a task.")
+    example.require(
+        len(busy) >= 3, f"Only {len(busy)} of the 4 workers received a task, but each needs one.", about=start
+    )
 
 
 @COORDINATOR_LADDER.step
@@ -322,6 +415,7 @@ def completes_reduces(example: Example) -> None:
         example.require(
             task.kind == "reduce" or task in done,
             f"The coordinator assigned {first.message} at {first.at:.2f} s, before {task} was done.",
+            about=first,
         )
 
 
@@ -336,10 +430,11 @@ def notifies(example: Example) -> None:
     calls = [example.start(COORDINATOR, Wait(), client=client) for client in ("c1", "c2")]
     end = _complete(example, tasks, deadline)
     for call in calls:
-        example.expect_reply(call, Finished, timeout=deadline)
-    first = example.sent(Finished)[0].at
-    example.require(first >= end, f"Finished was sent at {first:.2f} s, but the last task ended at {end:.2f} s.")
-    example.expect(COORDINATOR, Wait(), Finished, timeout=deadline, client="c3")
+        _expect_finished(example, call, deadline)
+    first = example.sent(Finished)[0]
+    if first.at < end:
+        example.fail(f"Finished was sent at {first.at:.2f} s, but the last task ended at {end:.2f} s.", about=first)
+    _expect_finished(example, example.start(COORDINATOR, Wait(), client="c3"), deadline)
 
 
 @COORDINATOR_LADDER.step
@@ -355,7 +450,9 @@ def retries(example: Example) -> None:
     example.wait(TASK_TIMEOUT / 2)
     example.restart("n2")
     reported = _run_tasks(example, [FIRST_MAP], deadline)
-    example.require(reported, f"n2, the only worker, received no task in the {deadline:g} s after its restart.")
+    if not reported:
+        message = f"n2, the only worker, received no task in the {deadline:g} s after its restart."
+        example.fail(message, about=_missed_retry(example))
 
     tasks, deadline = _begin_job(example, 2 * [SequentialWorker], maps=2, parts=8)
     example.crash("n2")
@@ -364,7 +461,9 @@ def retries(example: Example) -> None:
     example.wait(TASK_TIMEOUT)
     example.restart("n2")
     reported = _run_tasks(example, tasks[-1:], deadline)
-    example.require(reported, f"n2, the only worker left, received no task in the {deadline:g} s after its restart.")
+    if not reported:
+        message = f"n2, the only worker left, received no task in the {deadline:g} s after its restart."
+        example.fail(message, about=_missed_retry(example))
 
 
 @COORDINATOR_LADDER.step
@@ -389,5 +488,7 @@ def runs_in_parallel(example: Example) -> None:
     alone = len(tasks) * SequentialWorker.TASK_TIME * TASK_TIMEOUT
     end = _complete(example, tasks, alone)
     example.require(
-        end < alone / 2, f"Four workers needed {end:.2f} s, but they should have needed less than {alone / 2:g} s."
+        end < alone / 2,
+        f"Four workers needed {end:.2f} s, but they should have needed less than {alone / 2:g} s.",
+        about=[],  # No single assignment breaks this rule.
     )

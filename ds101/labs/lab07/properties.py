@@ -16,9 +16,14 @@ from ds101.labs.lab07.analysis import (
     first_reports,
     hides_a_write,
     ignored_assignment,
+    input_arrival,
     job_of,
+    last_progress,
+    last_reaction,
     overdue_client,
+    overdue_reply,
     protocol_events,
+    sends_of,
     stable_since,
     task_of,
     time_limit,
@@ -82,11 +87,13 @@ def deterministic_partitioning(run: Run) -> CheckResult:
                 return broken(
                     f"part_of({reprlib.repr(key)}, {parts}) is {one} on {first.node}, but {other} on {answer.node}.",
                     rule=SAME_EVERYWHERE,
+                    about=[answer, first],
                 )
         if parts <= MAX_FILLED_PARTS and (empty := set(range(parts)) - set(answer.reply.numbers)):
             return broken(
                 f"With {parts} partitions, none of {RANDOM_KEYS} random keys is in partition {min(empty)}.",
                 rule=USES_ALL_PARTITIONS,
+                about=answer,
             )
     return holds() if first_answers else inconclusive("No node reported the partition of any key.")
 
@@ -165,7 +172,7 @@ def atomic_output(run: Run) -> CheckResult:
     """
     job = job_of(run)
     outputs = {file for task in all_tasks(job) for file in job.outputs(task)}
-    first_versions: dict[str, tuple[float, list[Pair]]] = {}
+    first_versions: dict[str, tuple[Event, list[Pair]]] = {}
     first_appends: dict[str, Event] = {}
     for event, files in file_history(run):
         if event.kind != "deliver" or event.node != FILES or event.type not in ("Append", "Rename"):
@@ -179,16 +186,18 @@ def atomic_output(run: Run) -> CheckResult:
                 "If they do so at the same time, their pairs are mixed.",
                 evidence=Span(first.at - CONTEXT, event.at),
                 rule=OWN_TEMPORARY_FILE,
+                about=sends_of(run.trace, event, first),
             )
         for file in (file for file in (appended, *renamed, *renamed.values()) if file in outputs):
             current = list(files.read(file))
-            since, original = first_versions.setdefault(file, (event.at, current))
+            creation, original = first_versions.setdefault(file, (event, current))
             if current != original:
                 return broken(
                     f"{file} appeared with {counted(len(original), 'pair')}. Then {event.src} changed its contents, "
                     f"and it now has {counted(len(current), 'pair')}.",
-                    evidence=Span(since - CONTEXT, event.at),
+                    evidence=Span(creation.at - CONTEXT, event.at),
                     rule=FINAL_FILE_COMPLETE,
+                    about=sends_of(run.trace, event, creation),
                 )
     return holds() if first_versions else inconclusive("No worker wrote an output file.")
 
@@ -221,7 +230,10 @@ def task_completion(run: Run) -> CheckResult:
             if violation := _output_error(task, job, files) or _partition_error(task, job, files, partitions):
                 rule, error = violation
                 report = f"{event.src} reported {task.kind} task {task.number} as done."
-                return broken(f"{report} {error}", evidence=Span(event.at - CONTEXT, event.at), rule=rule)
+                # A report can come too early, but wrong contents were written when the input arrived.
+                arrival = input_arrival(run.trace, event)
+                about = [event, arrival] if rule is FILES_EXIST else [arrival, event]
+                return broken(f"{report} {error}", evidence=Span(event.at - CONTEXT, event.at), rule=rule, about=about)
     if delivery := ignored_assignment(run):
         task = task_of(delivery)
         return broken(
@@ -229,6 +241,7 @@ def task_completion(run: Run) -> CheckResult:
             "afterward, but it never sent Done in response.",
             evidence=Span(0.0, delivery.at + CONTEXT),
             rule=REPORTS_EVERY_TASK,
+            about=[last_reaction(run.trace, delivery), delivery],
         )
     return broken(error, rule=KEEPS_UP) if (error := overdue_client(run)) else result
 
@@ -348,6 +361,7 @@ def phase_ordering(run: Run) -> CheckResult:
                     f"The coordinator {action} before it had received Done for {phase} task {missing[0]}.",
                     evidence=Span(0.0, event.at),
                     rule=rule,
+                    about=[event, *last_progress(earlier for earlier in run.trace if earlier.at <= event.at)[:1]],
                 )
     return result
 
@@ -372,12 +386,15 @@ def parallel_speedup(run: Run) -> CheckResult:
         return inconclusive("There was no fault-free run in which a client waited for the job.")
     task, duration = max(first_reports(run).items(), key=lambda report: report[1])
     if duration == inf:
-        return broken(f"No worker ever finished {task.kind} task {task.number}.", rule=EVERY_TASK_RUNS)
+        headline = f"No worker ever finished {task.kind} task {task.number}."
+        return broken(headline, rule=EVERY_TASK_RUNS, about=last_progress(run.trace))
     job = job_of(run)
     alone = HEALTHY * job.TASK_TIMEOUT * (job.SPLITS + job.PARTS)
     if duration >= alone / 2:
         return broken(
-            f"Four workers needed {duration:.2f} s, and one worker alone needs {alone:.2f} s.", rule=SPEEDUP_OF_TWO
+            f"Four workers needed {duration:.2f} s. They should have needed less than half of "
+            f"one worker's {alone:.2f} s.",
+            rule=SPEEDUP_OF_TWO,
         )
     return holds()
 
@@ -402,7 +419,9 @@ def straggler_tolerance(run: Run) -> CheckResult:
     task, finished = max(first_reports(run).items(), key=lambda report: report[1])
     is_answered = any(isinstance(operation.reply, Finished) for operation in run.history)
     if finished == inf and is_answered:
-        return broken(f"No worker ever finished {task.kind} task {task.number}.", rule=EVERY_TASK_RUNS)
+        headline = f"No worker ever finished {task.kind} task {task.number}."
+        answered = next(operation for operation in run.history if isinstance(operation.reply, Finished))
+        return broken(headline, rule=EVERY_TASK_RUNS, about=answered)
     end = min(finished, run.ended_at)
     limit = time_limit(run)
     if end > limit and end > (due := stable_since(run) + limit):
@@ -410,9 +429,10 @@ def straggler_tolerance(run: Run) -> CheckResult:
             f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.",
             evidence=Span(0.0, due),
             rule=TASKS_REASSIGNED,
+            about=last_progress(event for event in run.trace if event.at <= due),
         )
     if error := overdue_client(run):
-        return broken(error, rule=CLIENTS_NOTIFIED)
+        return broken(error, rule=CLIENTS_NOTIFIED, about=overdue_reply(run))
     return holds() if is_answered else inconclusive("No client received Finished.")
 
 
@@ -436,8 +456,9 @@ def end_to_end_correctness(run: Run) -> CheckResult:
     for verdict in (Verdict.BROKEN, Verdict.INCONCLUSIVE):
         for result in results:
             if result.verdict is verdict:
-                # Unlike in task 2, a missed deadline can be the coordinator's fault.
-                return replace(result, rule=JOB_FINISHES) if result.rule is KEEPS_UP else result
+                if result.rule is KEEPS_UP:  # Unlike in task 2, a missed deadline can be the coordinator's fault.
+                    return replace(result, rule=JOB_FINISHES, about=tuple(overdue_reply(run)))
+                return result
     if any(map(hides_a_write, run.trace)):
         return inconclusive("A worker sent a write that was too long for the trace of real processes.")
     if not any(isinstance(operation.reply, Finished) for operation in run.history):

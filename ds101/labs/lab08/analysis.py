@@ -9,7 +9,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from math import inf
 from typing import Any, NamedTuple
@@ -143,11 +143,14 @@ def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:
             request = attempt.request
             first = first_replies.setdefault((request.client, request.number), attempt)
             if attempt.reply != first.reply:
+                shard = min(shard_of(run, account) for account in request.amounts)
+                handover = latest_handover(trace_until(run, attempt.ended), shard) if attempt.node != first.node else []
                 return broken(
-                    f"{first.node} answered {request} with {first.reply}, "
-                    f"but {attempt.node} answered a retry with {attempt.reply}.",
+                    f"{attempt.node} answered a retry with {attempt.reply}, but {first.node} had answered "
+                    f"with {first.reply}.\nThe request was {request}.",
                     evidence=attempt,
                     rule=SAME_REPLY,
+                    about=[attempt, *handover, first],
                 )
     if not any(isinstance(attempt.reply, Balances) for attempt in attempts):
         return inconclusive("No request returned a balance.")
@@ -215,6 +218,7 @@ class Reply(NamedTuple):
     """The number in one reply of the controller, and how it violates each property. None means no violation."""
 
     number: int
+    about: list[Event]  # The send of the reply, followed by any restart since the previous one, and by that reply.
     numbering: tuple[Requirement, str] | None
     balance: tuple[Requirement, str] | None
     movement: tuple[Requirement, str] | None
@@ -226,9 +230,12 @@ def replies(run: Run) -> Iterator[Reply]:
     previous = Configuration(0, [FIRST] * shards)
     states = {_State((FIRST,))}
     unanswered: list[Event] = []
+    earlier: list[Event] = []
     for event in run.trace:
         if event.kind == "deliver" and event.type in (Join.__name__, Leave.__name__):
             unanswered.append(event)
+        elif event.kind == "restart":
+            earlier = [event, *earlier[-1:]]
         elif event.kind == "crash":
             while unanswered:
                 request = unanswered.pop(0)
@@ -243,15 +250,16 @@ def replies(run: Run) -> Iterator[Reply]:
                 consistent = [state for state in candidates if not rule(state, previous, current)]
                 violations.append(None if consistent else rule(candidates[0], previous, current))
                 candidates = consistent or candidates
-            yield Reply(current.number, *violations)
+            yield Reply(current.number, [event, *earlier], *violations)
+            earlier = [event]
             previous, states = current, {_State(state.members) for state in candidates}
 
 
 def _numbering(state: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
     if current.number != (expected := previous.number + len(state.changes)):
         return COUNTS_CHANGES, (
-            f"After configuration {previous.number}, {state.describe()}, "
-            f"so the number should be {expected}, but it is {current.number}."
+            f"The controller sent a Configuration with number={current.number}. "
+            f"After configuration {previous.number}, {state.describe()}, so the number should be {expected}."
         )
     if not state.changes and current.owners != previous.owners:
         return STABLE_ASSIGNMENT, (
@@ -277,7 +285,7 @@ def _balance(state: _State, previous: Configuration, current: Configuration) -> 
     if owners.count(most) > owners.count(least) + 1:
         return EVEN_SHARES, (
             f"In configuration {current.number}, {most} has {owners.count(most)} shards "
-            f"and {least} has {owners.count(least)}."
+            f"and {least} has {owners.count(least)}. The counts should have differed by at most one."
         )
     return None
 
@@ -285,7 +293,10 @@ def _balance(state: _State, previous: Configuration, current: Configuration) -> 
 def _movement(state: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
     for shard, (old, new) in enumerate(zip(previous.owners, current.owners, strict=False)):
         if not _may_move(old, new, state.changes):
-            return FEWEST_MOVES, f"Shard {shard} moved from {old} to {new} when {state.describe()}."
+            return (
+                FEWEST_MOVES,
+                f"Shard {shard} moved from {old} to {new} when {state.describe()}. It should have stayed.",
+            )
     return None
 
 
@@ -316,6 +327,7 @@ class Demand(NamedTuple):
     at: Seconds
     shard: int
     response: str
+    event: Event  # The send of the response, or the arrival of a request that got none.
 
 
 @dataclass
@@ -410,7 +422,7 @@ class _Model:
         is_new = (shard, version) not in self._handovers and event.dst != event.src
         self._handovers.add((shard, version))
         if is_new and shard in self.servers[event.src].serving and self._knows_it_owns(event.src, shard):
-            yield Demand(event.src, event.at, shard, event.type)
+            yield Demand(event.src, event.at, shard, event.type, event)
 
     def stop(self, event: Event) -> None:
         self._pending = {address: entry for address, entry in self._pending.items() if entry[0].dst != event.node}
@@ -432,7 +444,7 @@ class _Model:
         if event.dst in self._pending:
             arrival, shard, is_demand, is_proof = self._pending.pop(event.dst)
             if is_demand and self._must_answer(arrival, shard):
-                yield Demand(arrival.dst, arrival.at, shard, event.type)
+                yield Demand(arrival.dst, arrival.at, shard, event.type, event)
             if event.type in ("Balances", "Refused"):
                 self._seen.add((arrival.body["client"], arrival.body["number"], "answered"))
                 if is_proof and event.src == arrival.dst and self._knows_it_owns(event.src, shard):
@@ -442,7 +454,101 @@ class _Model:
         while self._pending and now > next(iter(self._pending.values()))[0].at + self._grace:
             arrival, shard, is_demand, _ = self._pending.pop(next(iter(self._pending)))
             if is_demand and self._must_answer(arrival, shard):
-                yield Demand(arrival.dst, arrival.at, shard, "")
+                yield Demand(arrival.dst, arrival.at, shard, "", arrival)
+
+
+# The events that a failure names. A server that never received a shard is right to reply NotMine, so its reply is not
+# the event to show.
+
+
+def trace_until(run: Run, end: Seconds | None) -> Trace:
+    """Leave out the events after a violation, which cannot explain it."""
+    return run.trace.with_events([event for event in run.trace if end is None or event.at <= end])
+
+
+def latest_handover(trace: Trace, shard: int) -> list[Event]:
+    """Return the first arrival, if there was one, and the first send of a shard's latest handover."""
+    handovers = defaultdict[object, dict[str, Event]](dict)
+    for event in trace:
+        if event.type == "InstallShard" and event.kind in ("send", "deliver") and event.body.get("shard") == shard:
+            handovers[event.src, event.dst, str(event.body.get("version"))].setdefault(event.kind, event)
+    latest = next(reversed(handovers.values()), {})
+    return list(reversed(latest.values()))
+
+
+def departure(trace: Trace, shard: int) -> list[Event]:
+    """Return the arrival of the configuration that led to a shard's latest handover, and that handover's first send."""
+    for send in latest_handover(trace, shard)[-1:]:
+        known = [event for event in _arrivals(trace, send.node, "Configuration") if event.at <= send.at]
+        reasons = [event for event in known if _assigns(event, shard, send.dst)]
+        return [*(reasons or known)[-1:], send]
+    return []
+
+
+def stalled_migration(trace: Trace, shard: int, owner: str) -> list[Event]:
+    """Return the events at which a shard stopped on the way to its owner, or none if it is there."""
+    handover = latest_handover(trace, shard)
+    holder = handover[0].node if handover else FIRST
+    if handover and handover[0].kind == "send":  # It was lost.
+        if holder == owner:
+            return departure(trace, shard)
+        acknowledgments = [event for event in _arrivals(trace, holder, "ShardInstalled") if event.at >= handover[0].at]
+        return [*acknowledgments[:1], *_last_timeout(trace, holder), *departure(trace, shard)]
+    exchanged = {event.type for event in trace if _is_between_servers(event)}
+    if holder == owner or (exchanged and "InstallShard" not in exchanged):  # A design may have its own messages.
+        return []
+    for configuration in _arrivals(trace, holder, "Configuration")[-1:]:
+        if _assigns(configuration, shard, owner):
+            return [configuration, *handover[:1], *_last_timeout(trace, holder)]
+    return _last_timeout(trace, holder)
+
+
+def unserved_request(trace: Trace, attempts: Sequence[Operation], owners: dict[int, str]) -> list[Event | Operation]:
+    """Return the events to show if no attempt at a request was answered. `owners` has the request's shards."""
+    lowest = min(owners)
+    ignored = [attempt for attempt in attempts if attempt.outcome == "info"]
+    at_owner = [attempt for attempt in attempts if attempt.node == owners[lowest]]
+    attempt = (ignored or at_owner[-1:] or attempts)[0]
+    for shard, owner in owners.items():
+        if stalled := stalled_migration(trace, shard, owner):
+            return [*stalled, attempt]
+    if not ignored:
+        return [attempt, *latest_handover(trace, lowest)]
+    received = [event for event in trace if event.kind == "deliver" and _is_between_servers(event)]
+    return [attempt, *received[-1:], *_last_timeout(trace, attempt.node)]
+
+
+def wrong_answer(trace: Trace, attempt: Operation) -> list[Event | Operation]:
+    """Return an attempt with the arrival of its request, because a transfer's reply comes from a later handler."""
+    arrivals = [event for event in _arrivals(trace, attempt.node, "Update") if base_name(event.src) == attempt.client]
+    return [attempt, *[event for event in arrivals if event.at >= attempt.began][:1]]
+
+
+def endless_handover(trace: Trace, resend: Event) -> list[Event]:
+    """Return the events to show for a needless InstallShard. Without an acknowledgment, its sender is not to blame."""
+    handover = (resend.body.get("shard"), resend.body.get("version"))
+    of_handover = [event for event in trace if (event.body.get("shard"), event.body.get("version")) == handover]
+    acknowledgments = _arrivals(of_handover, resend.src, "ShardInstalled")
+    if acknowledgments:
+        return [resend, acknowledgments[0]]
+    return [*_arrivals(of_handover, resend.dst, "InstallShard")[-1:], resend]
+
+
+def _assigns(configuration: Event, shard: int, server: str) -> bool:
+    return server in configuration.body.get("owners", ())[shard : shard + 1]
+
+
+def _arrivals(events: Iterable[Event], node: str, type_name: str) -> list[Event]:
+    return [event for event in events if (event.kind, event.node, event.type) == ("deliver", node, type_name)]
+
+
+def _last_timeout(trace: Trace, node: str) -> list[Event]:
+    """Return the last firing of a node's timer, or the node's start if none has fired since then."""
+    return [event for event in trace if event.node == node and event.kind in ("start", "restart", "fire")][-1:]
+
+
+def _is_between_servers(event: Event) -> bool:
+    return all(address not in ("", CONTROLLER) and "." not in address for address in (event.src, event.dst))
 
 
 # The situations that the aimed stages are meant to reach. None depends on the types of the servers' messages.

@@ -12,10 +12,17 @@ from ds101.labs.lab08.analysis import (
     check_linearizable,
     current_attempts,
     demands,
+    departure,
+    endless_handover,
     final_audit,
+    latest_handover,
     replies,
     shard_of,
+    stalled_migration,
+    trace_until,
+    unserved_request,
     without_routine,
+    wrong_answer,
 )
 from ds101.labs.lab08.given import (
     CONTROLLER,
@@ -49,7 +56,7 @@ def _check_rule(run: Run, rule: str) -> CheckResult:
     for reply in replies(run):
         if violation := getattr(reply, rule):
             requirement, headline = violation
-            return broken(headline, rule=requirement)
+            return broken(headline, rule=requirement, about=reply.about)
         result = holds() if reply.number else result
     return result
 
@@ -105,7 +112,9 @@ def configuration_numbering(run: Run) -> CheckResult:
             deadline = event.at + run.settings["RETRY_INTERVAL"]
             if deadline < run.trace[-1].at and run.faults.runs(CONTROLLER, event.at, deadline):
                 return broken(
-                    f"The controller did not reply to a {event.type} with a Configuration.", rule=ALWAYS_REPLIES
+                    f"The controller did not reply to a {event.type} with a Configuration.",
+                    rule=ALWAYS_REPLIES,
+                    about=event,
                 )
     return _check_rule(run, "numbering")
 
@@ -182,17 +191,27 @@ def migration_completion(run: Run) -> CheckResult:
             is_old = operation.request.client != AUDITOR
             is_correct = isinstance(operation.reply, NotMine) or (is_old and is_answer(operation.reply))
         if not is_correct:
+            owner = owners[shard]
+            trace = trace_until(run, operation.ended)
+            if operation.node == owner:
+                expected = "It should have served that shard, which is assigned to it."
+                about = unserved_request(trace, [operation], {shard: owner})
+            else:
+                expected = "It should have replied NotMine.\n"
+                expected += f"The shard is assigned to {owner}, and a server must not forward a request."
+                about = [operation, *(stalled_migration(trace, shard, owner) or latest_handover(trace, shard))]
+            action = f"replied with {type(operation.reply).__name__}" if operation.reply else "did not reply"
             return broken(
-                f"Shard {shard} is assigned to {owners[shard]}. After the deadline, {operation.node} received a "
-                f"request for it and replied with {operation.reply or 'nothing'}. "
-                "The owner must answer, and every other server must reply NotMine instead of forwarding the request.",
+                f"After the deadline, {operation.node} {action} to a request for shard {shard}. {expected}",
                 evidence=Span(0.0, operation.ended or run.ended_at),
-                rule=OWNER_SERVES if operation.node == owners[shard] else OTHERS_REDIRECT,
+                rule=OWNER_SERVES if operation.node == owner else OTHERS_REDIRECT,
+                about=about,
             )
     for event in run.trace:
         if event.type == InstallShard.__name__ and event.kind == "send" and event.at >= audit[0].began:
             headline = f"After the deadline, {event.src} was still sending InstallShard to {event.dst}."
-            return broken(headline, evidence=Span(0.0, event.at), rule=HANDOVERS_END)
+            resends = endless_handover(trace_until(run, event.at), event)
+            return broken(headline, evidence=Span(0.0, event.at), rule=HANDOVERS_END, about=resends)
     return holds()
 
 
@@ -218,13 +237,14 @@ def availability(run: Run) -> CheckResult:
         for reply in (NotMine, Balances)
     )
     result = holds() if (redirecting & serving) - {FIRST} else inconclusive("No server served a shard that had moved.")
-    for node, at, shard, response in demands(run):
+    for node, at, shard, response, event in demands(run):
         if response not in (Balances.__name__, Refused.__name__):
             action = f"replied with {response or 'nothing'} to a request for it"
             action = "handed it over" if response == InstallShard.__name__ else action
             headline = f"{node} had served shard {shard} and still owned it, but at {at:.3f} s it {action}."
             rule = KEEPS_SHARD if response == InstallShard.__name__ else KEEPS_SERVING
-            return broken(headline, evidence=Span(0.0, at), rule=rule)
+            configuration = departure(trace_until(run, event.at), shard)[:-1] if rule is KEEPS_SHARD else []
+            return broken(headline, evidence=Span(0.0, at), rule=rule, about=[event, *configuration])
         result = holds() if node != FIRST and response == Balances.__name__ else result
     return result
 
@@ -265,7 +285,8 @@ def conservation(run: Run) -> CheckResult:
         if isinstance(attempt.reply, Balances) and changed <= accounts:
             balances, expected = attempt.reply.balances, opening * len(accounts)
             if (total := sum(balances.values())) != expected:
-                return broken(f"{attempt.node} reported {balances}, which adds up to {total} instead of {expected}.")
+                headline = f"{attempt.node} reported {balances}, which adds up to {total} instead of {expected}."
+                return broken(headline, about=wrong_answer(run.trace, attempt))
             result = holds() if set(balances.values()) != {opening} else result
     return result
 
@@ -319,18 +340,23 @@ def termination(run: Run) -> CheckResult:
             ongoing = [other for other in requests_in(run.history, Update, is_answer) if _ends_after(other, audit[0])]
             if any((other.request.client, other.request.number) not in attempts for other in ongoing):
                 return inconclusive("Other clients were still being served during the final read.")
+            shards = [shard_of(run, account) for account in last.request.amounts]
+            assigned = {shard: owners[shard] for shard in shards}
             return broken(
                 f"After the deadline, no server answered {last.request}, despite retries.",
                 evidence=shown,
                 rule=TRANSACTIONS_END,
+                about=unserved_request(trace_until(run, last.ended), list(by_server.values()), assigned),
             )
         involved = {owners[shard_of(run, account)] for account in last.request.amounts}
         for node, attempt in by_server.items():
             if attempt.reply is None and node not in involved | run.down:
                 return broken(
-                    f"{node} has no shard of {last.request}, but did not reply NotMine.",
+                    f"{node} did not reply to an Update for other servers' shards. It should have replied NotMine.\n"
+                    f"The request was {last.request}.",
                     evidence=shown,
                     rule=REPLIES_NOT_MINE,
+                    about=attempt,
                 )
         silent = [node for node in sorted(involved & by_server.keys()) if by_server[node].reply is None]
         if len(silent) > 1:
@@ -338,5 +364,6 @@ def termination(run: Run) -> CheckResult:
                 f"{' and '.join(silent)} neither answered {last.request} nor replied NotMine.",
                 evidence=shown,
                 rule=REPLIES_NOT_MINE,
+                about=[by_server[node] for node in silent],
             )
     return holds() if any(isinstance(attempt.reply, Balances) for attempt in audit) else inconclusive(NO_AUDIT)

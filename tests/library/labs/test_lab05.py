@@ -163,7 +163,10 @@ def run_with_events(**events: list[tuple[str, str, Any]]) -> Run:
 
 def test_equal_times_break_the_clock_condition() -> None:
     run = run_with_events(n1=[("n1.1", "", 1)], n2=[("n2.1", "n1.1", 1)])
-    assert send_before_receive.check(run).headline == "The message sent at n1.1 (time 1) was received at n2.1 (time 1)."
+    assert send_before_receive.check(run).headline == (
+        "The message sent at n1.1 (time 1) was received at n2.1 (time 1). "
+        "The time of n2.1 should have been greater than 1."
+    )
     assert clock_condition.check(run).verdict is BROKEN
 
 

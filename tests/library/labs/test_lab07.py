@@ -147,7 +147,7 @@ REPORTS = [("n2", "n1", Done(task)) for task in (MAP, REDUCE, OTHER)]
         (
             parallel_speedup,
             [*REPORTS[:2], *60 * REPORTS[:1], REPORTS[2]],
-            "Four workers needed 0.63 s, and one worker alone needs 0.60 s.",
+            "Four workers needed 0.63 s. They should have needed less than half of one worker's 0.60 s.",
         ),
         (straggler_tolerance, REPORTS, ""),
         (straggler_tolerance, REPORTS[:2], "No worker ever finished reduce task 1."),
