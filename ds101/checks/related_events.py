@@ -10,13 +10,13 @@ from ds101.units import Seconds
 
 
 def last_inputs(events: Iterable[Event], node: str, peers: Container[str], until: Seconds = inf) -> list[Event]:
-    """Return a node's last restart and its last message of each type from a peer, latest first.
+    """Return a node's last restart and its last message of each type from a peer before a time, latest first.
 
     A handler that answers a read only reports the state, which the handlers of these events have built.
     """
     latest: dict[str, Event] = {}
     for event in events:
-        if event.node != node or event.at > until:
+        if event.node != node or event.at >= until:
             continue
         if event.kind == "restart" or (event.kind == "deliver" and event.src in peers):
             latest[event.type] = event

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from math import inf
 from operator import itemgetter
@@ -14,8 +14,9 @@ from typing import NamedTuple
 from ds101.checks.budget import Budget
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.model import REFUSED, Model
+from ds101.checks.related_events import last_event, last_inputs, unanswered_deliveries
 from ds101.checks.result import CheckResult, Requirement, broken, holds
-from ds101.event import NOT_KEPT
+from ds101.event import NOT_KEPT, Event
 from ds101.history import Operation
 from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
 from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Suspect
@@ -119,6 +120,7 @@ ANSWERS_RETRIES = RequirementByTask(
 # The requests of a run and the servers' replies. Nothing here depends on the messages between servers.
 
 NO_VIEW = View(0, None, None)
+FIRST_PRIMARY, FIRST_BACKUP = "n3", "n4"
 
 
 class Answer(NamedTuple):
@@ -128,6 +130,7 @@ class Answer(NamedTuple):
     at: float
     value: str
     view: View | None
+    event: Event
 
 
 @dataclass
@@ -146,6 +149,11 @@ class Exchange:
         return f"{request.client}'s request {request.seq}, {request.op}({arguments})"
 
 
+def _announced_view(update: Event) -> View:
+    fields = update.body["view"].get("body", update.body["view"])
+    return View(fields["number"], fields["primary"], fields["backup"])
+
+
 def exchanges(run: Run) -> list[Exchange]:
     """Return the exchanges of a run, in the order in which they began."""
     found: list[Exchange] = []
@@ -157,7 +165,7 @@ def exchanges(run: Run) -> list[Exchange]:
     for event in run.trace:
         body, node = event.body, event.node
         if event.kind == "deliver" and event.type == "ViewUpdate" and event.src == VIEW_SERVICE:
-            view = View(*(body["view"].get("body", body["view"])[name] for name in ("number", "primary", "backup")))
+            view = _announced_view(event)
             if body["incarnation"] == incarnations.get(node) and view.number > views[node].number:
                 views[node] = view
                 successor = view if view.primary == node and view.number > successor.number else successor
@@ -173,7 +181,7 @@ def exchanges(run: Run) -> list[Exchange]:
             exchange = numbered[body["client"], body["seq"]]
             answers = exchange.answers if exchange is latest[body["client"]] else exchange.late_answers
             known = None if event.is_reconstructed else views.get(node, NO_VIEW)
-            answers.append(Answer(node, event.at, body["value"], known))
+            answers.append(Answer(node, event.at, body["value"], known, event))
     return found
 
 
@@ -192,28 +200,111 @@ def without_heartbeats(trace: Trace) -> Trace:
     return trace.with_events([event for event in kept if "." not in event.src + event.dst])
 
 
-# The conditions that the properties combine. Each yields the time, rule and description of its violations.
+# The events that a failure names, in a step or in a trial.
+
+About = list[Event | None]
+
+
+def _servers_in(events: Sequence[Event]) -> set[str]:
+    """Return the servers, which are the nodes that send heartbeats."""
+    return {event.src for event in events if event.type == "Ping"}
+
+
+def inputs_of(events: Sequence[Event], reply: Event) -> list[Event]:
+    """Return what a server had last received from other servers when it replied, beginning with its time as backup."""
+    return last_inputs(events, reply.node, _servers_in(events), until=reply.at)[::-1]
+
+
+def view_change(events: Sequence[Event], server: str | None, number: int) -> Event | None:
+    """Return the event at which a server first heard of a view."""
+    for event in events:
+        is_update = (event.kind, event.type, event.src, event.dst) == ("deliver", "ViewUpdate", VIEW_SERVICE, server)
+        if is_update and _announced_view(event).number == number:
+            return event
+    return None
+
+
+def ready_call(events: Sequence[Event], server: str | None) -> Event | None:
+    """Return the heartbeat that a server's latest call of `ready` sent. Later heartbeats only repeat its view."""
+    call, ready_in = None, 0
+    for event in events:
+        if (event.kind, event.type, event.src) == ("send", "Ping", server) and event.body.get("ready") != ready_in:
+            call, ready_in = event, event.body.get("ready", 0)
+    return call if ready_in else None
+
+
+def stalled_request(waiting: Sequence[Event], primary: str | None) -> About:
+    """Given the events while a client waited, return the last unanswered message, the request and the last tick."""
+    return [
+        *unanswered_deliveries(waiting, _servers_in(waiting))[-1:],
+        last_event(waiting, kind="deliver", src=GATEWAY, dst=primary),
+        last_event(waiting, kind="fire", node=primary),
+    ]
+
+
+def describe_unready_backup(events: Sequence[Event], view: View) -> tuple[str, About]:
+    """Say what the backup of a view did instead of calling `ready` in it, and return the events that show this."""
+    backup = view.backup or "The backup"
+    at_primary = view_change(events, view.primary, view.number)
+    at_backup = view_change(events, view.backup, view.number)
+    in_view = events[events.index(at_primary) :] if at_primary else []
+    received = last_event(in_view, kind="deliver", src=view.primary, dst=view.backup)
+    tick = last_event(in_view, kind="fire", node=view.primary)
+    call = ready_call(events, view.backup)
+    if call and call in in_view and call.body["ready"] != view.number:
+        return f"{backup} called ready() in view {call.body['ready']}, but not in view {view.number}", [call, at_backup]
+    missing = f"did not call ready() in view {view.number}"
+    if received is None:
+        answer = last_event(in_view, kind="deliver", src=view.backup, dst=view.primary)
+        return f"{backup} received nothing from the primary, and {missing}", [tick, answer, at_primary]
+    # A call in view 0, or a second one in any view, sends no heartbeat, so only the message's timing is known.
+    is_early = at_backup is not None and received.at < at_backup.at
+    timing = " while it was still in an earlier view" if is_early else ""
+    return f"{backup} received {received.type}{timing}, and {missing}", [received, tick, at_primary]
+
+
+# The conditions that the properties combine. Each yields the time, rule, description and events of its violations.
 
 UNIQUE_VALUE = re.compile(r"\[\d+\]")  # No two requests of a trial write the same value of this form.
 SEARCH_BUDGET = Budget(steps=20_000)
-Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, RequirementByTask, str]]]
+Condition = Callable[[Run, Sequence[Exchange]], Iterator[tuple[float, RequirementByTask, str, About]]]
 
 
 def verdict(run: Run, *conditions: Condition, is_linearizable: bool = False) -> CheckResult:
     """Check some conditions, and report their earliest violation."""
     found, backups = exchanges(run), run.settings["BACKUPS"]
     if violations := [violation for condition in conditions for violation in condition(run, found)]:
-        _, rule, headline = min(violations, key=itemgetter(0))
+        _, rule, headline, about = min(violations, key=itemgetter(0))
         requirement = rule.requirement(backups)
-        return broken(headline, rule=requirement)
+        return broken(headline, rule=requirement, about=_with_inputs(run, about))
     if is_linearizable:
         result: CheckResult = linearizable(_operations(found), Strings(), SEARCH_BUDGET)
         if result.verdict is not Verdict.HOLDS:
+            about = [_reply_of(subject, found) for subject in result.about if isinstance(subject, Operation)]
+            result = replace(result, about=_with_inputs(run, about))
             return LINEARIZABLE.requirement(backups).applied_to(result)
     return holds()
 
 
-def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
+def _with_inputs(run: Run, about: About) -> tuple[Event, ...]:
+    """Add the messages from other servers that preceded a rejected reply."""
+    events = [event for event in about if event]
+    if events and events[0].type == "Reply":
+        events += inputs_of(run.trace.events, events[0])
+    return tuple(events)
+
+
+def _reply_of(operation: Operation, found: Sequence[Exchange]) -> Event | None:
+    """Return the reply that ended an operation. For an unanswered write, it is the reply that revealed the write."""
+    # One handler can answer several requests, so the operation's own replies come first.
+    for exchange in sorted(found, key=lambda exchange: exchange.request != operation.request):
+        for answer in exchange.answers:
+            if (answer.server, answer.at) == (operation.node, operation.ended) and operation.reply in answer.value:
+                return answer.event
+    return None
+
+
+def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str, About]]:
     """Find writes that took effect twice, or whose retry got a different reply."""
     for exchange in found:
         answers = [*exchange.answers, *exchange.late_answers]
@@ -223,6 +314,7 @@ def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, 
                     answer.at,
                     EXECUTES_ONCE,
                     f"{answer.server} answered {exchange}, with {answer.value!r}, so a write was executed twice.",
+                    [answer.event],
                 )
             if exchange.request.op != "get" and answer.value != (first := answers[0]).value:
                 yield (
@@ -230,10 +322,11 @@ def repeated_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, 
                     SAME_REPLY,
                     f"{first.server} answered {exchange}, with {first.value!r}, "
                     f"but {answer.server} answered a copy of that request with {answer.value!r}.",
+                    [answer.event, first.event],
                 )
 
 
-def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
+def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str, About]]:
     """Find acknowledged writes that a later request did not see, although no put can have replaced them."""
     for write in found:
         if write.answers and UNIQUE_VALUE.fullmatch(write.request.value):
@@ -249,21 +342,24 @@ def lost_writes(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, Requ
                         yield (
                             answer.at,
                             KEEPS_WRITES,
-                            f"{acknowledged.server} acknowledged {write}. "
-                            f"Later, {answer.server} answered {later}, with {answer.value!r}.",
+                            f"{answer.server} answered {later}, with {answer.value!r}. "
+                            f"The value should have included {write.request.value!r}.\n"
+                            f"{acknowledged.server} had already acknowledged {write}.",
+                            [answer.event, acknowledged.event],
                         )
 
 
-def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
+def unauthorized_replies(run: Run, found: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str, About]]:
     """Find replies from a server that knew it was not the primary, or whose successor had already taken over."""
     for exchange in found:
-        for server, at, _value, view in exchange.answers:
+        for server, at, _value, view, event in exchange.answers:
             if view and view.primary != server:
                 yield (
                     at,
                     PRIMARY_ONLY,
                     f"{server} answered {exchange}, although it was in view {view.number} and not the primary. "
                     "Only the primary may reply.",
+                    [event, view_change(run.trace.events, server, view.number)],
                 )
             elif view and view.number < exchange.successor.number and exchange.successor.primary != server:
                 yield (
@@ -271,10 +367,11 @@ def unauthorized_replies(_: Run, found: Sequence[Exchange]) -> Iterator[tuple[fl
                     NO_DEPOSED_PRIMARY,
                     f"{server}, the deposed primary of view {view.number}, answered {exchange}, which began after "
                     f"{exchange.successor.primary} had taken over in view {exchange.successor.number}.",
+                    [event],
                 )
 
 
-def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str]]:
+def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str, About]]:
     """Find calls of the audit that waited too long, although there were no faults and the view did not change."""
     changes = [event for event in run.trace if event.kind == "log" and event.node == VIEW_SERVICE]
     if changes and changes[-1].detail == DATA_LOST:
@@ -285,24 +382,40 @@ def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, R
             for begin, end in pairwise(times):
                 if end - begin <= DEADLINE * PERIOD:
                     continue
-                view = next((event.detail for event in reversed(changes) if event.at <= begin), None)
-                context = f"within {DEADLINE} periods, although all faults had ended ({view})"
-                if view is None:
+                logged = next((event.detail for event in reversed(changes) if event.at <= begin), None)
+                context = f"within {DEADLINE} periods.\nAll faults had ended ({logged})"
+                events = [event for event in run.trace if event.at < end]
+                waiting = [event for event in events if event.at >= begin]
+                view = _latest_view(events)
+                if logged is None:
                     yield (
                         end,
                         SENDS_HEARTBEATS,
                         "The view service received no heartbeats. Does your start method call super().start()?",
+                        [last_event(events, kind="start", node=FIRST_PRIMARY)],
                     )
                 elif isinstance(call.request, Suspect):
-                    yield end, BECOMES_READY, f"The backup did not call ready() {context}."
+                    happened, about = describe_unready_backup(events, view)
+                    yield end, BECOMES_READY, f"{happened} {context}.", about
                 elif isinstance(call.request, Perform):
-                    yield end, ANSWERS_REQUESTS, f"No server answered a new {call.request.op} request {context}."
+                    yield (
+                        end,
+                        ANSWERS_REQUESTS,
+                        f"No server answered a new {call.request.op} request {context}.",
+                        stalled_request(waiting, view.primary),
+                    )
                 elif isinstance(call.request, Repeat):
                     yield (
                         end,
                         ANSWERS_RETRIES,
-                        f"No server answered the retry of a request that had already been executed {context}.",
+                        f"No server answered the retry of an executed request {context}.",
+                        stalled_request(waiting, view.primary),
                     )
+
+
+def _latest_view(events: Sequence[Event]) -> View:
+    update = last_event(events, kind="send", type="ViewUpdate", src=VIEW_SERVICE)
+    return _announced_view(update) if update else NO_VIEW
 
 
 class Strings(Model):
@@ -363,8 +476,6 @@ OVERTAKEN_WRITE = Aim("a write first reached a server after a later request from
 
 
 # The evidence that a store works: a get returns an acknowledged write.
-
-FIRST_BACKUP = "n4"
 
 
 def _readers(run: Run, *, after_failover: bool) -> set[str]:

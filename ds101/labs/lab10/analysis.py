@@ -8,12 +8,14 @@ from dataclasses import dataclass
 from itertools import combinations
 from math import inf
 
+from ds101.checks.related_events import unanswered_deliveries
+from ds101.checks.wrong_reply import rejected_reply
 from ds101.history import History, Operation
 from ds101.labs.lab10.given import DEADLINE, Done, Get, Put, Siblings, Value, Write
 from ds101.labs.lab10.scenarios import AUDITOR, CONVERGENCE_TIME, MAX_DELAY
 from ds101.labs.required_evidence import nodes_that_stored, values_read_back
 from ds101.labs.stages import Aim, RequiredEvidence
-from ds101.trace import Event, base_name
+from ds101.trace import Event, Trace, base_name
 from ds101.trials import FaultTimeline, Run
 from ds101.trials.fault_timeline import Span
 
@@ -75,6 +77,38 @@ def requests(run: Run) -> Iterator[Request]:
             request.limit <= run.trace[-1].at and run.faults.runs(arrival.dst, arrival.at, request.limit + MARGIN)
         ):
             yield request
+
+
+def where_stalled(events: Sequence[Event], arrival: Event) -> list[Event]:
+    """Return the event at which an unserved request stopped making progress, followed by the request's arrival."""
+    hops = {arrival.id: 0}
+    chain = [arrival]  # Timers are left out, because a refusal at the deadline is only a consequence of the stall.
+    for event in events:
+        if event.kind == "send" and event.dst == arrival.src:
+            is_early = event.at < arrival.at + DEADLINE - TRANSIT
+            if is_early:
+                return [event, arrival]
+            break
+        if event.kind in ("send", "deliver") and event.cause in hops:
+            hops[event.id] = hops[event.cause] + 1
+            chain.append(event)
+    unanswered = unanswered_deliveries(chain, {event.node for event in chain})
+    at_peers = [event for event in unanswered if event.node != arrival.node]
+    furthest = sorted(at_peers or unanswered, key=lambda event: hops[event.id])[-1:]
+    return [*furthest, arrival]
+
+
+def start_of_last_phase(trace: Trace, operation: Operation) -> Event | None:
+    """Return the delivery one round trip before an operation's reply. Its handler chose the tag and the value."""
+    reply = rejected_reply(trace, operation)
+    cause = reply.cause if reply else None
+    deliveries = []
+    for event in reversed(trace.events):
+        if event.id == cause:
+            cause = event.cause
+            if event.kind == "deliver":
+                deliveries.append(event)
+    return deliveries[2] if len(deliveries) > 2 else None
 
 
 class Connectivity:

@@ -10,10 +10,20 @@ from math import inf
 from ds101.checks.budget import Budget
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
+from ds101.checks.related_events import last_event, last_inputs
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.explorer import View
 from ds101.history import History, Operation
-from ds101.labs.lab10.analysis import Connectivity, final_reads, replacements, requests, returned_values, write_counts
+from ds101.labs.lab10.analysis import (
+    Connectivity,
+    final_reads,
+    replacements,
+    requests,
+    returned_values,
+    start_of_last_phase,
+    where_stalled,
+    write_counts,
+)
 from ds101.labs.lab10.given import Done, Put, Read, Refused, Stored, Value, Write
 from ds101.labs.lab10.scenarios import MAX_DELAY
 from ds101.labs.lab10.stages import (
@@ -50,6 +60,7 @@ def check_returned_values(history: History, is_exercised: bool, reason: str) -> 
                     f"{read.node} returned {value!r} for the key {read.request.key!r}, "
                     "but no client had written that value to that key.",
                     rule=ONLY_WRITTEN_VALUES,
+                    about=read,
                 )
     return holds() if is_exercised else inconclusive(reason)
 
@@ -111,6 +122,10 @@ def linearizability(run: Run | View) -> CheckResult:
     if not any(isinstance(operation.reply, Value) for operation in operations):
         return inconclusive("No Read was served.")
     result: CheckResult = linearizable(operations, Register(read=Read, write=Write), SEARCH_BUDGET)
+    if isinstance(run, Run) and result.about:
+        operations = [subject for subject in result.about if isinstance(subject, Operation)]
+        phases = [event for operation in operations if (event := start_of_last_phase(run.trace, operation))]
+        result = replace(result, about=(operations[0], *phases, *operations[1:]))
     return result
 
 
@@ -133,14 +148,17 @@ def bounded_response_time(run: Run) -> CheckResult:
     for request in received:
         if request.timely_reply not in (request.result, Refused.__name__):
             expected = f"It must reply {request.result} or Refused by the deadline."
-            return broken(f"{request.describe()}. {expected}", evidence=request.span, rule=REPLIES_IN_TIME)
-        refusals = [reply.at for reply in request.replies if reply.type == Refused.__name__]
+            waiting = [event for event in run.trace if request.arrival.at <= event.at <= request.limit]
+            about = [request.arrival, last_event(waiting, kind="fire", node=request.arrival.node), *request.replies]
+            return broken(f"{request.describe()}. {expected}", evidence=request.span, rule=REPLIES_IN_TIME, about=about)
+        refusals = [reply for reply in request.replies if reply.type == Refused.__name__]
         if refusals and request.timely_reply == request.result:
-            evidence = Span(request.span.begin, refusals[0])
+            evidence = Span(request.span.begin, refusals[0].at)
             return broken(
-                f"{request.describe()}, but it also sent Refused at {refusals[0]:.2f} s.",
+                f"{request.describe()}, but it also sent Refused at {refusals[0].at:.2f} s.",
                 evidence=evidence,
                 rule=NO_LATE_REFUSAL,
+                about=[refusals[0], request.replies[0]],
             )
     return check_returned_values(run.history, bool(received), "No request reached a node that kept running.")
 
@@ -165,10 +183,12 @@ def majority_availability(run: Run) -> CheckResult:
         for request in unserved:
             if majority := connectivity.timely_majority(request):
                 return broken(
-                    f"{request.describe()}, although it could reach a majority ({', '.join(majority)}) without loss "
+                    f"{request.describe()}. It should have replied {request.result}.\n"
+                    f"It could reach a majority ({', '.join(majority)}) without loss "
                     f"and with delays of at most {MAX_DELAY} s.",
                     evidence=request.span,
                     rule=MAJORITY_SUFFICES,
+                    about=where_stalled(run.trace.events, request.arrival),
                 )
     return check_returned_values(run.history, len(unserved) < len(received), "No request was served.")
 
@@ -207,9 +227,10 @@ def _describe(read: Operation) -> str:
     return f"{read.node} returned {sorted(read.reply.values)} for the key {read.request.key!r} at {read.began:.2f} s"
 
 
-def _broken_at(read: Operation, rule: Requirement, headline: str) -> CheckResult:
-    """Return a failure whose counterexample ends with this read."""
-    return broken(headline, evidence=Span(0.0, read.ended or read.began), rule=rule)
+def _broken_at(run: Run, read: Operation, rule: Requirement, headline: str, *reasons: Operation) -> CheckResult:
+    """Return a failure whose counterexample ends with this read, which contradicts the other operations."""
+    inputs = last_inputs(run.trace, read.node, run.classes, until=read.began)
+    return broken(headline, evidence=Span(0.0, read.ended or read.began), rule=rule, about=[read, *reasons, *inputs])
 
 
 @property_of(
@@ -229,7 +250,12 @@ def availability(run: Run) -> CheckResult:
     for request in received:
         if request.timely_reply != request.result:
             expected = f"It must reply {request.result} by the deadline."
-            return broken(f"{request.describe()}. {expected}", evidence=Span(0.0, request.limit), rule=ALWAYS_SERVES)
+            return broken(
+                f"{request.describe()}. {expected}",
+                evidence=Span(0.0, request.limit),
+                rule=ALWAYS_SERVES,
+                about=where_stalled(run.trace.events, request.arrival),
+            )
     return check_returned_values(run.history, bool(received), "No request reached a node that kept running.")
 
 
@@ -254,11 +280,11 @@ def convergence(run: Run) -> CheckResult:
     for key, reads in reads_by_key.items():
         for read in reads:
             if any(count > max(1, written[key, value]) for value, count in Counter(read.reply.values).items()):
-                return _broken_at(read, DISTINCT_SIBLINGS, f"{_describe(read)}, which lists a write more than once.")
+                headline = f"{_describe(read)}, which lists a write more than once."
+                return _broken_at(run, read, DISTINCT_SIBLINGS, headline)
             if set(read.reply.values) != set(reads[0].reply.values):
-                return _broken_at(
-                    read, SAME_SIBLINGS, f"{_describe(reads[0])}, but {read.node} returned {sorted(read.reply.values)}."
-                )
+                headline = f"{_describe(reads[0])}, but {read.node} returned {sorted(read.reply.values)}."
+                return _broken_at(run, read, SAME_SIBLINGS, headline, reads[0])
     return check_returned_values(run.history, any(len(reads) > 1 for reads in reads_by_key.values()), NO_FINAL_READ)
 
 
@@ -287,9 +313,11 @@ def no_lost_writes(run: Run) -> CheckResult:
             for read in reads.get(put.key, ()):
                 is_exercised = True
                 if put.value not in read.reply.values:
-                    stored = f"{write.node} acknowledged {put.value!r}, which was written at {write.began:.2f} s"
-                    headline = f"{stored}. No client replaced that write, but {_describe(read)}."
-                    return _broken_at(read, KEEPS_WRITES, headline)
+                    headline = (
+                        f"{_describe(read)}. The values should have included {put.value!r}.\n"
+                        f"{write.node} acknowledged that write, made at {write.began:.2f} s, and no client replaced it."
+                    )
+                    return _broken_at(run, read, KEEPS_WRITES, headline, write)
     return check_returned_values(run.history, is_exercised, NO_FINAL_READ)
 
 
@@ -318,6 +346,6 @@ def no_obsolete_siblings(run: Run) -> CheckResult:
         for read in reads.get(key, ()):
             is_exercised |= write is not None
             if write is not None and value in read.reply.values:
-                replaced = f"{write.client} read {value!r} and replaced it with {write.request.value!r}"
-                return _broken_at(read, DROPS_REPLACED, f"{replaced}, but {_describe(read)}.")
+                replaced = f"{write.client} had read {value!r} and replaced it with {write.request.value!r}"
+                return _broken_at(run, read, DROPS_REPLACED, f"{_describe(read)}, although {replaced}.", write)
     return check_returned_values(run.history, is_exercised, "No write replaced a value that had been read.")

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ds101.checks.related_events import last_inputs
+from ds101.event import Event
 from ds101.history import Operation
-from ds101.labs.lab11.given import Add, Done, Remove, Seen, Tell
+from ds101.labs.lab11.given import Add, Count, Done, Remove, Seen, Tell
 from ds101.labs.lab11.scenarios import AUDITOR, CONVERGENCE_ROUNDS
 from ds101.labs.required_evidence import values_read_back
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.model.messages import Message
+from ds101.trace import Trace
 from ds101.trials import Run
 
 # The final reads of a run.
@@ -39,6 +42,31 @@ def format_items(items: Iterable[str], important: Container[str] = ()) -> str:
         return ", ".join(map(repr, listed)) or "nothing"
     listed.sort(key=lambda item: item not in important)
     return f"{', '.join(map(repr, listed[:MAX_LISTED_ITEMS]))} and {len(listed) - MAX_LISTED_ITEMS} more"
+
+
+# The events that a failure names, in a step or in a trial.
+
+
+def about_read(trace: Trace, read: Operation, items: Container[str] = ()) -> list[Event | Operation]:
+    """Return a rejected read, the last count or update of these items, and the last inputs of the read's node."""
+    earlier = [event for event in trace if event.at <= (read.ended or read.began)]
+    updates = [event for event in earlier if _is_update(event, items)]
+    nodes = {event.node for event in earlier if event.kind == "start"}
+    return [read, *updates[-1:], *last_inputs(earlier, read.node, nodes)]
+
+
+def _is_update(event: Event, items: Container[str]) -> bool:
+    if event.kind != "deliver" or "." not in event.src:  # Only the address of a client's call contains a period.
+        return False
+    return event.type == Count.__name__ or any(value in items for value in event.body.values())
+
+
+def busiest_handler(trace: Trace, sends: Sequence[Event]) -> Event | None:
+    """Return one event of the type whose handler sent most of these messages, none of which is wrong by itself."""
+    by_id = {event.id: event for event in trace}
+    triggers = [by_id[send.cause] for send in sends if send.cause in by_id]
+    counts = Counter(trigger.type for trigger in triggers)
+    return max(triggers, key=lambda trigger: counts[trigger.type], default=None)
 
 
 # A reference model of the observed-remove set, which derives what each read must return from a run's trace.

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from ds101.checks.related_events import last_event
+from ds101.labs.lab11.analysis import about_read, busiest_handler
 from ds101.labs.lab11.given import Add, Count, Done, Look, Remove, Seen, Tell, Total
 from ds101.labs.lab11.scenarios import CONVERGENCE_ROUNDS, LONG_PERIOD, MAX_MESSAGES, dissemination_rounds
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import NodesOf
+from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.trials.system import node_names
@@ -50,14 +53,23 @@ def _update_unheard(example: Example, request: Message) -> None:
 
 def _expect_items(example: Example, items: list[str], *nodes: str) -> None:
     for node in nodes:
-        listed = example.expect(node, Look(), Seen).items
-        example.require(sorted(listed) == sorted(items), f"The reply should have been {Seen(items)}, in any order.")
+        read = example.start(node, Look())
+        listed = example.expect_reply(read, Seen).items
+        if sorted(listed) != sorted(items):
+            different = [item for item in (*items, *listed) if listed.count(item) != items.count(item)]
+            order = ", in any order" if len(items) > 1 else ""
+            example.fail(
+                f"{node} sent Seen with items={shown(listed)}. It should have had items={items}{order}.",
+                about=about_read(example.world.trace, read.operation, different),
+            )
 
 
 def _expect_total(example: Example, amount: int, *nodes: str) -> None:
     for node in nodes:
-        total = example.expect(node, Look(), Total).amount
-        example.require(total == amount, f"The reply should have been {Total(amount)}.")
+        read = example.start(node, Look())
+        total = example.expect_reply(read, Total)
+        if total.amount != amount:
+            example.fail(mismatch(node, total, Total(amount)), about=about_read(example.world.trace, read.operation))
 
 
 # Task 1
@@ -101,13 +113,18 @@ def gossips(example: Example) -> None:
     _gossip(example, 3)
     began = example.world.now
     _gossip(example)
-    sent = sum(each.receiver in nodes - {each.sender} for each in example.sent(Message, since=began))
-    example.require(sent, f"No node sent a message to a peer in the last {CONVERGENCE_ROUNDS} rounds.")
-    per_node = sent / len(nodes)
-    example.require(
-        per_node <= MAX_MESSAGES * (CONVERGENCE_ROUNDS + 2),  # This allows for a partial round at each end.
-        f"The nodes averaged {per_node / CONVERGENCE_ROUNDS:.1f} messages per round, but the limit is {MAX_MESSAGES}.",
-    )
+    messages = example.sent(Message, since=began)
+    sends = [sent.event for sent in messages if sent.event and sent.receiver in nodes - {sent.sender}]
+    if not sends:
+        about = [last_event(example.world.trace.events, kind=kind, node="n1") for kind in ("fire", "start")]
+        example.fail(f"No node sent a message to a peer in the last {CONVERGENCE_ROUNDS} rounds.", about=about)
+    per_node = len(sends) / len(nodes)
+    if per_node > MAX_MESSAGES * (CONVERGENCE_ROUNDS + 2):  # This allows for a partial round at each end.
+        average = per_node / CONVERGENCE_ROUNDS
+        example.fail(
+            f"The nodes averaged {average:.1f} messages per round, but the limit is {MAX_MESSAGES}.",
+            about=busiest_handler(example.world.trace, sends),
+        )
 
 
 @RUMOR_LADDER.step

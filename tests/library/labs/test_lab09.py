@@ -14,6 +14,7 @@ from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Suspect
 from ds101.labs.lab09.properties import availability
 from ds101.labs.lab09.stages import cluster_of
 from ds101.labs.stages.trial_runner import check_run
+from ds101.trace import Event, Trace
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict
@@ -21,11 +22,13 @@ from ds101.verdict import Verdict
 Store, Replica, RecoveringReplica = reference("lab09")
 FIRST, SECOND = View(1, "n3", "n4"), View(2, "n4", None)
 PAIR = {"SERVERS": ("n3", "n4"), "BACKUPS": "always"}
+REPLY = Event("n3.1", "send", 1.0, "n3", 1, src="n3", dst=GATEWAY, type="Reply")
+RUN = SimpleNamespace(settings=PAIR, trace=Trace([REPLY], ["n3"]))
 
 
 def exchange(op, value, began, *replies, view=FIRST, successor=FIRST):
     """Return a request that n3 answers with these values, one second after it began."""
-    answers = [Answer("n3", began + 1, reply, view) for reply in replies]
+    answers = [Answer("n3", began + 1, reply, view, REPLY) for reply in replies]
     return Exchange(Request(f"c{began}", 1, op, "x", value), began, successor, answers)
 
 
@@ -45,7 +48,7 @@ def test_only_the_retry_of_a_get_may_return_a_newer_value(op, is_broken):
 )
 def test_a_deposed_primary_may_finish_only_older_requests_and_only_until_it_knows(view, successor, is_broken):
     found = [exchange("get", "", 0, "", view=view, successor=successor)]
-    assert any(unauthorized_replies(None, found)) == is_broken
+    assert any(unauthorized_replies(RUN, found)) == is_broken
 
 
 @pytest.mark.parametrize(("deposed_at", "rule"), [(2, analysis.NO_DEPOSED_PRIMARY), (6, analysis.KEEPS_WRITES)])
@@ -53,7 +56,7 @@ def test_the_earliest_violation_of_any_condition_is_reported(monkeypatch, depose
     lost = [exchange("append", "[1]", 0, "[1]"), exchange("get", "", 4, "")]
     deposed = exchange("get", "", deposed_at, "[1]", successor=SECOND)
     monkeypatch.setattr(analysis, "exchanges", lambda _: [*lost, deposed])
-    result = analysis.verdict(SimpleNamespace(settings=PAIR), unauthorized_replies, lost_writes)
+    result = analysis.verdict(RUN, unauthorized_replies, lost_writes)
     assert (result.rule.statement, result.rule.hint) == (rule.statement, rule.transfer_hint)
 
 

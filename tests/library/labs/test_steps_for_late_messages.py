@@ -35,4 +35,4 @@ def test_a_step_fails_a_store_whose_servers_can_diverge(play):
 
     steps = {step.play: step for step in ladder.REPLICA_LADDER.steps}
     assert steps[ladder.commits].run({"Replica": Replica}).verdict is Verdict.HOLDS
-    assert steps[play].run({"Replica": Replica}).headline.startswith("The reply should have been")
+    assert steps[play].run({"Replica": Replica}).headline.startswith("n4 sent Reply with value=")

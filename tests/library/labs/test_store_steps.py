@@ -56,7 +56,8 @@ def test_a_negative_balance_is_reported_where_it_was_sent():
 
 def test_a_step_shows_a_write_that_is_tagged_twice():
     parts = changed("lab10", "self.found.pop(op).values()", "self.found[op].values()")
-    assert result_of("lab10", "tags_once", parts).headline == "The reply should have been Value(value='withdrawn')."
+    expected = "n4 sent Value with value='valid'. It should have had value='withdrawn'."
+    assert result_of("lab10", "tags_once", parts).headline == expected
 
 
 def test_a_step_shows_siblings_that_are_stored_before_their_context():
