@@ -275,9 +275,9 @@ def _reject_screen(example: Example, node: str, screen: Sequence[object], posts:
     wanted = [Delivery(*post, posts[:index].count(post) + 1) for index, post in enumerate(posts)]
     expected = f"Its screen should have shown {list(posts)}."
     for post, due in zip_longest(deliveries, wanted):
-        if post is None:
+        if post is None and due:
             example.fail(f"{node} did not deliver {due}. {expected}", about=missed_delivery(trace, node, due))
-        if post == due:
+        if post is None or post == due:
             continue
         if post in wanted:
             happened = f"{post} before {due}"

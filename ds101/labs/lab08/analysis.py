@@ -512,10 +512,12 @@ def unserved_request(trace: Trace, attempts: Sequence[Operation], owners: dict[i
     for shard, owner in owners.items():
         if stalled := stalled_migration(trace, shard, owner):
             return [*stalled, attempt]
-    if not ignored:
-        return [attempt, *latest_handover(trace, lowest)]
     received = [event for event in trace if event.kind == "deliver" and _is_between_servers(event)]
-    return [attempt, *received[-1:], *_last_timeout(trace, attempt.node)]
+    if ignored:
+        return [attempt, *received[-1:], *_last_timeout(trace, attempt.node)]
+    if any(event.type == "InstallShard" for event in received):
+        return [attempt, *latest_handover(trace, lowest)]
+    return [*reversed(received[-2:]), attempt]  # A design's own messages do not reveal whether the shard has arrived.
 
 
 def wrong_answer(trace: Trace, attempt: Operation) -> list[Event | Operation]:
