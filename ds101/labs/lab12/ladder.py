@@ -150,7 +150,7 @@ def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> Re
         outcome = f"only repeated its RequestVote for term {copies[-1].term}" if copies else "sent no RequestVote"
         example.fail(
             f"n1 heard from no leader for {duration(timeout)}, but it {outcome}.",
-            about=_timer_event(example, "ElectionTimeout"),
+            about=[_timer_event(example, "ElectionTimeout"), *deliveries(example)[-1:]],
         )
     example.note(f"n1 starts an election: {found[0]!r}")
     require_sent_to_all(example, RequestVote, mark, INTERVAL, "to every peer", "ElectionTimeout")

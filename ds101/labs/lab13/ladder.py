@@ -34,6 +34,7 @@ from ds101.labs.lab12.ladder import (
     send_votes,
 )
 from ds101.labs.lab13 import harness
+from ds101.labs.lab13.analysis.protocol_monitor import about_commit
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, NotLeader, Reply, Request
 from ds101.labs.lab13.harness import EVENTS, FAST, NO_COMPACTION, Rival, Supporter
 from ds101.labs.lab13.scenarios.systems import RECOVERY_TIMEOUTS, REPLICATION_INTERVALS
@@ -298,11 +299,11 @@ def _commit_index(example: Example) -> int:
     return max((sent.message.leader_commit for sent in example.sent(AppendEntries, sender="n1")), default=0)
 
 
-def _about_commit(example: Example, index: int) -> list[object]:
+def _about_commit(example: Example, index: int) -> list[Event | None]:
     """Return the first message in which n1 announced a commit, and the last reply that it had received by then."""
     first = next(sent for sent in example.sent(AppendEntries, sender="n1") if sent.message.leader_commit >= index)
     replies = [reply for reply in deliveries(example, AppendReply) if reply.at <= first.at]
-    return [first, *replies[-1:]]
+    return about_commit(first.event, index, replies[-1] if replies else None)
 
 
 def _require_commit(example: Example, index: int) -> None:

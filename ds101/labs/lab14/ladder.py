@@ -79,7 +79,8 @@ class _Clients:
     def require_value(self, reply: Reply, value: str | None, reason: str = "") -> None:
         """End the step unless the latest Reply has this value."""
         if reply.value != value:
-            self.fail(f"{mismatch(self.server, reply, Reply(value))}\n{reason}".strip())
+            # The node that was asked may have forwarded the request, so it need not be the sender.
+            self.fail(f"{mismatch('The store', reply, Reply(value))}\n{reason}".strip())
 
     def attempt(self, request: Request, nodes: Sequence[str] = (), deadline: Seconds = DEADLINE) -> Reply | None:
         """Try these nodes, or all nodes, in turn. Return the Reply, or None if there is none by the deadline."""

@@ -40,6 +40,11 @@ def test_a_step_names_the_message_whose_term_was_ignored():
     assert result.about[0].body["term"] == 7
 
 
+def test_a_step_names_the_acknowledgment_behind_a_premature_commit():
+    result = run_step("lab13", "Leader", 5, "half is a majority")
+    assert named_events(result) == ["deliver AppendReply", "send AppendEntries"]
+
+
 def test_a_step_names_both_votes_and_the_order_of_the_writes():
     result = run_step("lab13", "Follower", 7, "vote stored before term")
     assert [vote.dst for vote in result.about] == ["n3", "n2"]
@@ -50,4 +55,4 @@ def test_a_step_names_the_attempt_that_got_the_wrong_reply():
     result = run_step("lab14", "Store", 3, {"= (request.number, result)": "= (request.number, None)"})
     (call,) = result.about
     assert call.reply.value is None
-    assert result.headline.startswith(f"{call.node} sent Reply with value=None. It should have had value=")
+    assert result.headline.startswith("The store sent Reply with value=None. It should have had value=")
