@@ -23,6 +23,14 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.grading, pytest.mark.browser]
 HOSTILE = '=1+1;@A1 "></article></script><img src=x onerror="document.title=1"><p id="points">'
 COMMENT = '- 1/2 "of it"; =A1, x ≤ y <b>\nSecond line'
+SLOW_BROWSER = """
+navigator.locks.query = () => new Promise((resolve, reject) => { window.refuse = reject; });
+Object.defineProperty(window, "localStorage", {get() { window.usedStorage = true; throw new Error("denied"); }});
+"""
+
+
+def wait_until_ready(page: Page) -> None:
+    page.wait_for_selector("#points:enabled")
 
 
 def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page, tmp_path: Path) -> None:
@@ -30,6 +38,7 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     first, second, third = page_rows(course)  # The order of the answers is random, and differs in every course.
     address = write_answers(course, "lab01", None).as_uri()
     page.goto(address)
+    wait_until_ready(page)
     page.keyboard.type("Łucja\n3\n")
     assert page.inner_text("#status") == "Enter a number from 0 to 2."
     page.keyboard.type("1,5")
@@ -47,6 +56,7 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     write_answers(course, "lab01", None)
     page = context.new_page()
     page.goto(address)
+    wait_until_ready(page)
     assert page.inner_text("#total").strip() == "2 of 3 graded"
     assert "has changed. Your earlier grade: 1.5." in page.inner_text("#status")
     assert page.is_hidden("#storage-warning")
@@ -66,9 +76,20 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     page.add_init_script("Object.defineProperty(window, 'localStorage', {get() { throw new Error('denied'); }})")
     write_answers(course, "lab01", None)
     page.reload()
+    wait_until_ready(page)
     assert page.is_visible("#storage-warning")
     assert page.inner_text("#total").strip() == "3 of 3 graded"
     assert "entered by Łucja on 20" in page.inner_text("#status")
+
+    # Chromium discards the writes of a page that opens its storage too early.
+    page = context.new_page()
+    page.add_init_script(SLOW_BROWSER)
+    page.goto(address)
+    assert page.is_disabled("#points")
+    assert not page.evaluate("window.usedStorage")
+    page.evaluate("refuse()")
+    wait_until_ready(page)
+    assert page.evaluate("window.usedStorage")
 
 
 def save(page: Page, path: Path) -> Path:
@@ -94,11 +115,13 @@ def test_a_grader_is_warned_about_unsaved_grades_and_can_continue_from_a_file(pa
     course = graded_course(tmp_path, {"ada": "One", "bob": "Two"})
     first, second = page_rows(course)
     page.goto(write_answers(course, "lab01", None).as_uri())
+    wait_until_ready(page)
     assert not warns_before_closing(page)
     page.keyboard.type("Łucja\n0.5")
     page.fill("#comment", COMMENT)
     page.on("dialog", lambda dialog: dialog.accept())
     page.reload()
+    wait_until_ready(page)
     assert page.inner_text("#unsaved") == "1 not saved in a file"
     assert warns_before_closing(page)
     original = save(page, tmp_path / "original.csv")
@@ -113,6 +136,7 @@ def test_a_grader_is_warned_about_unsaved_grades_and_can_continue_from_a_file(pa
     assert import_files(course, corrected)[0]
     page.evaluate("localStorage.clear()")
     page.reload()
+    wait_until_ready(page)
     assert "cannot be read. " in continue_from(page, tmp_path / "nbgrader_config.py")
     assert continue_from(page, original) == "Grades loaded: 1."
     assert page.input_value("#grader") == "Łucja"

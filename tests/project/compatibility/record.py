@@ -244,6 +244,7 @@ def graders_file(address: Path, target: Path) -> None:
     with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium_path()) as browser:
         page = browser.new_page()
         page.goto(address.as_uri())
+        page.wait_for_selector("#grader:focus")
         page.keyboard.type(f"{GRADER}\n{GRADERS_POINTS}")
         page.keyboard.press("Tab")
         page.keyboard.insert_text(GRADERS_COMMENT)
