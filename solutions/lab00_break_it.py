@@ -384,8 +384,9 @@ check("lab00", Door)
 #
 # 1. The headline says what went wrong. How many visitors were already inside?
 # 2. The picture shows the messages that matter. Which rooms were opened?
-# 3. **A place to look** shows your code as it handled one **event**, such as the arrival of a message. The marked line is
-#    only a suspect, or **lead**. Compare it with the values under **State**. Did the node do the right thing?
+# 3. The card shows your code as it handled the **event** that broke the rule, which here is the arrival of an `Enter`. The
+#    highlighted line sent the wrong reply, but that does not make it the bug. Given the values under **State**, did `enter`
+#    do the right thing?
 # 4. Add `print("opening", request.room)` as the first line of `open_room`. Run the cell with `Door`, and then the check.
 #    What appears under **Printed**?
 #
@@ -394,8 +395,8 @@ check("lab00", Door)
 #
 # ### Use the debugger
 #
-# A lead can be wrong, so practice working backward from the symptom too. Click **Debugger** on the card, which opens the same
-# run with all of its events. A second click closes it.
+# The card shows the symptom, and its cause is often in an earlier event. To work backward, click **Debugger** on the card, which
+# opens the same run with all of its events. A second click closes it.
 #
 # 1. Click **End**, and then go back with the button to the left of **Play** until `n1` receives `Enter`. The highlighted
 #    lines ran for this event. The door admitted the visitor because one attribute was already wrong. Which one?
@@ -470,7 +471,7 @@ check("lab00", Door)
 # - A crash erases a node's memory, but not its durable storage.
 # - A node runs one handler at a time, and its messages leave when the handler returns.
 # - The most dangerous bugs raise no error. Finding them takes injected faults and a check of the results.
-# - When a check fails, read the card's headline and marked line, and trace a wrong value back to the event that set it.
+# - When a check fails, read the card's headline, code and state, and trace a wrong value back to the event that set it.
 # - A replay tests a fix on one run. Only the whole check tries the others.
 #
 # ## The rules for attributes

@@ -30,16 +30,19 @@ def admission(run: Run) -> CheckResult:
     inside = 0
     for call in run.history:
         if call.outcome != "ok" or call.ended is None:
-            return broken(f"{call.client} got no reply to {call.request!r}.", rule=ANSWERED)
+            return broken(f"{call.client} got no reply to {call.request!r}.", rule=ANSWERED, about=call)
         if not isinstance(call.request, Enter):
             continue
         # A room whose `Open` overlaps this call may count as open or as closed.
-        possibly_open = _rooms(report for report in reports if report.began <= call.ended)
+        begun = [report for report in reversed(reports) if report.began <= call.ended]
+        possibly_open = _rooms(begun)
         certainly_open = _rooms(report for report in reports if report.ended is not None and report.ended < call.began)
         if call.reply.admitted and inside >= ROOM_SIZE * possibly_open:
-            return broken(_headline("admitted", call, inside, possibly_open), rule=NOT_OVERFULL)
+            return broken(_headline("admitted", call, inside, possibly_open), rule=NOT_OVERFULL, about=[call, *begun])
         if not call.reply.admitted and inside < ROOM_SIZE * certainly_open:
-            return broken(_headline("turned away", call, inside, certainly_open), rule=NOT_TURNED_AWAY)
+            return broken(
+                _headline("turned away", call, inside, certainly_open), rule=NOT_TURNED_AWAY, about=[call, *begun]
+            )
         inside += call.reply.admitted
     return holds()
 

@@ -85,7 +85,8 @@ def _expect(
     """End the step unless a call returned the expected value, or raised the expected type of exception."""
     if isinstance(outcome, Raised) and outcome.kind == CrashKind.NOT_YET:
         example.fail("", outcome.crash)
-    example.note(f"{call} {format_outcome(outcome, value, place=False)}")
+    happened = f"{call} {format_outcome(outcome, value, place=False)}"
+    example.note(happened)
     is_error = isinstance(expected, type)
     if isinstance(outcome, Raised) and is_error and outcome.is_a(expected):
         return
@@ -96,7 +97,7 @@ def _expect(
     if isinstance(outcome, Raised) and (not is_error or outcome.kind == CrashKind.SLIP):
         example.fail("", outcome.crash)
     wanted = f"raised {expected.__name__}" if is_error else f"returned {value(expected)}"
-    example.require(outcome == Returned(expected), f"{call} should have {wanted}.")
+    example.require(outcome == Returned(expected), f"{happened.removesuffix('.')}. It should have {wanted}.")
 
 
 # Task 1
@@ -293,13 +294,14 @@ def _exchange(
     if result == Died(GAVE_UP):
         wanted = f"raised {expected.__name__}" if isinstance(expected, type) else f"returned {expected!r}"
         example.note(f"{call} was still running {GRACE:g} s after it should have ended")
-        example.fail(f"{call} should have {wanted}.")
+        example.fail(f"{call} kept running. It should have {wanted}.")
     outcome, received, duration = result.value if isinstance(result, Returned) else (result, b"", 0.0)
     if not sent.startswith(received):
         example.fail(f"exchange sent bytes that begin with {format_bytes(received)}, instead of {format_bytes(sent)}.")
     _expect(example, call, outcome, expected)
     if expected is TimeoutError:
-        example.require(duration > timeout / 2, f"It gave up after only {duration:.3f} s.")
+        problem = f"exchange gave up after only {duration:.3f} s. It should have waited for {timeout:g} s."
+        example.require(duration > timeout / 2, problem)
     else:
         example.require(received == sent, f"exchange sent only {len(received):,} of the frame's {len(sent):,} bytes.")
 
@@ -391,7 +393,7 @@ class _Server:
             received += byte
         if received != echo:
             result = f"{format_bytes(received) or 'nothing'}{f' ({client.problem})' if client.problem else ''}"
-            self.fail(client, f"Client {self.clients} should have received {format_bytes(echo)}, but it got {result}.")
+            self.fail(client, f"Client {self.clients} got {result}. It should have received {format_bytes(echo)}.")
         self.example.note(f"Client {self.clients} gets its echo.")
 
     def greet(self, client: RawClient) -> None:
@@ -411,7 +413,7 @@ class _Server:
         if self._has_input(client, grace) and client.wait_for_close():
             self.example.note(f"The connection of client {self.clients} is closed.")
         else:
-            self.fail(client, f"The server should have closed the connection, but it was open after {grace:g} s.")
+            self.fail(client, f"The connection was still open after {grace:g} s. The server should have closed it.")
 
     def await_read(self, client: RawClient) -> None:
         """Wait until the beginning of an echo shows that the server has read the latest piece."""
@@ -539,4 +541,5 @@ def drops_idle_client(example: Example, instead: Replacements) -> None:
             with server.connect() as client:
                 server.expect_close(client, SWEEP_INTERVAL + 2 * SHORT_TIMEOUT)
                 if (waited := time.perf_counter() - began) < SHORT_TIMEOUT / 2:
-                    server.fail(client, f"The connection was closed after only {waited:.3f} s.")
+                    problem = f"The connection was closed after only {waited:.3f} s"
+                    server.fail(client, f"{problem}, but the timeout was {SHORT_TIMEOUT:g} s.")

@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from ds101.event import Event
 from ds101.labs.lab02.given import (
     SERVER,
     Cancel,
@@ -18,11 +24,15 @@ from ds101.labs.lab02.given import (
 )
 from ds101.labs.lab02.harness import Inspect, Stored, inspectable
 from ds101.labs.ladders import Example, Ladder
-from ds101.labs.ladders.example import ROUND_TRIP, Allowed
+from ds101.labs.ladders.example import ROUND_TRIP, Allowed, StepFailedError
+from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import measurable
 from ds101.model.node import Node
 from ds101.text import counted
+
+if TYPE_CHECKING:
+    from ds101.world.client import PendingCall
 
 READER = "n2"
 WITHIN = 1.0  # The passenger's deadline, in seconds.
@@ -37,7 +47,36 @@ def _server_and_client(parts: Parts) -> dict[str, type[Node]]:
 
 
 def _charge(example: Example, outcome: Allowed) -> None:
-    example.expect(READER, Charge("ada", WITHIN), outcome, timeout=OUTCOME_TIMEOUT)
+    _expect_outcome(example, example.start(READER, Charge("ada", WITHIN)), outcome)
+
+
+def _expect_outcome(example: Example, call: PendingCall, outcome: Allowed) -> None:
+    """Require the outcome of a charge. A failure also shows the reader's last chance to reach that outcome."""
+    try:
+        example.expect_reply(call, outcome, timeout=OUTCOME_TIMEOUT)
+    except StepFailedError as error:
+        events = [event for event in example.world.trace if event.node == READER and event.at >= call.operation.began]
+        arrivals = [event for event in events if event.kind == "deliver"]
+        retries = [event for event in events if (event.kind, event.type) == ("fire", "RetryDue")]
+        last_chance = (arrivals[1:] or retries or arrivals)[-1:]  # The first arrival is the charge itself.
+        rejected = () if call.operation.reply is None else error.about
+        error.about = [*rejected, *last_chance, *arrivals[:1]]
+        raise
+
+
+@contextmanager
+def _depending_on(example: Example, *earlier: object) -> Iterator[None]:
+    """Make a failure in the block also show the earlier messages whose effect the block tests."""
+    try:
+        yield
+    except StepFailedError as error:
+        example.fail(str(error), error.crash, about=error.about and [*error.about, *earlier], hint=error.hint)
+
+
+def _latest(example: Example, kind: str, node: str) -> Event | None:
+    return next(
+        (event for event in reversed(example.world.trace.events) if (event.kind, event.node) == (kind, node)), None
+    )
 
 
 def _lose_requests(example: Example, times: int) -> None:
@@ -84,7 +123,8 @@ def stops_retrying(example: Example) -> None:
     answered = example.mark()
     example.wait(WITHIN)
     late = example.sent(Request, after=answered)
-    example.require(not late, f"{READER} sent {counted(len(late), 'more Request')} after it had reported Done.")
+    message = f"{READER} sent {counted(len(late), 'more Request')} after it had reported Done."
+    example.require(not late, message, about=[late[:1], example.sent(Done)[:1]])
 
 
 @WARM_UP_LADDER.step
@@ -96,8 +136,15 @@ def charges_once(example: Example) -> None:
     """
     example.note("The next Reply is lost.")
     example.world.drop(Reply, SERVER, READER)
-    _charge(example, Done("ada", 1))
-    _charge(example, Done("ada", 2))
+    for total in (1, 2):
+        began = example.mark()
+        try:
+            _charge(example, Done("ada", total))
+        except StepFailedError:
+            for reply in example.sent(Reply, after=began):  # The reader may only have passed on a wrong total.
+                message = mismatch(SERVER, reply.message, Reply(reply.message.number, "ada", total))
+                example.require(reply.message.charges == total, message, about=reply)
+            raise
 
 
 # Task 1
@@ -136,9 +183,10 @@ def answers_retry(example: Example) -> None:
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
-    first, *later = (reply.message for reply in example.sent(Reply))
-    for reply in later:
-        example.require(reply.charges == first.charges, f"The retry got two different replies, {first} and {reply}.")
+    for first, reply in pairwise(example.sent(Reply)):
+        original, other = first.message.charges, reply.message.charges
+        message = f"The retry got two different replies, with charges={original} and charges={other}."
+        example.require(other == original, message, about=[reply, first])
     example.expect(SERVER, Request("n3", 1, "ada"), Reply(1, "ada", 2))
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
 
@@ -162,10 +210,11 @@ def survives_restart(example: Example) -> None:
     Write both to `self.storage` in one assignment before you reply, and load them in `start`.
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
-    example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
+    reply = example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
     example.restart(SERVER)
-    example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
-    example.expect(SERVER, Request("n2", 3, "ada"), Reply(3, "ada", 3))
+    with _depending_on(example, reply, _latest(example, "restart", SERVER)):
+        example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
+        example.expect(SERVER, Request("n2", 3, "ada"), Reply(3, "ada", 3))
     for writes in range(1, MAX_WRITES + 1):
         example.begin()
         example.world.crash(SERVER, during=Request, effects=writes)
@@ -183,8 +232,9 @@ def cancels(example: Example) -> None:
 
     Answer its `Cancel` with `Cancelled`, and remember that answer for a `Request` that arrives later.
     """
-    example.expect(SERVER, Cancel("n2", 1), Cancelled(1))
-    example.expect(SERVER, Request("n2", 1, "ada"), Cancelled(1))
+    answer = example.expect(SERVER, Cancel("n2", 1), Cancelled(1))
+    with _depending_on(example, answer):
+        example.expect(SERVER, Request("n2", 1, "ada"), Cancelled(1))
     example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 1))
 
 
@@ -195,11 +245,13 @@ def keeps_answers_final(example: Example) -> None:
     A `Cancel` for the operation that you have just executed gets its `Reply`, and a cancellation survives a restart.
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
-    example.expect(SERVER, Cancel("n2", 1), Reply(1, "ada", 1))
-    example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
-    example.expect(SERVER, Cancel("n2", 2), Cancelled(2))
+    answer = example.expect(SERVER, Cancel("n2", 1), Reply(1, "ada", 1))
+    with _depending_on(example, answer):
+        example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
+    answer = example.expect(SERVER, Cancel("n2", 2), Cancelled(2))
     example.restart(SERVER)
-    example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
+    with _depending_on(example, answer, _latest(example, "restart", SERVER)):
+        example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
 
 
 @SERVER_LADDER.step
@@ -210,8 +262,10 @@ def ignores_late_cancel(example: Example) -> None:
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2), Cancelled(2))
-    example.expect(SERVER, Cancel("n2", 1), Reply(1, "ada", 1), None)
-    example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
+    late = Cancel("n2", 1)
+    example.expect(SERVER, late, Reply(1, "ada", 1), None)
+    with _depending_on(example, late):
+        example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
 
 
 # Task 2
@@ -220,9 +274,11 @@ CLIENT_LADDER = Ladder("Client", nodes=_server_and_client)
 
 
 def _expect_outcomes(example: Example, count: int) -> None:
-    outcomes = len(example.sent(Done)) + len(example.sent(Failed)) + len(example.sent(Unknown))
-    message = f"{READER} reported {counted(outcomes, 'outcome')} for {counted(count, 'Charge')}."
-    example.require(outcomes == count, message)
+    outcomes = [sent.event for kind in (Done, Failed, Unknown) for sent in example.sent(kind) if sent.event]
+    outcomes.sort(key=lambda send: (send.dst, send.clock))  # Each call has its own address.
+    repeats = [(second, first) for first, second in pairwise(outcomes) if first.dst == second.dst]
+    message = f"{READER} reported {counted(len(outcomes), 'outcome')} for {counted(count, 'Charge')}."
+    example.require(len(outcomes) == count, message, about=repeats[:1])
 
 
 def _charge_after_losses(example: Example) -> None:
@@ -235,12 +291,13 @@ def _charge_after_losses(example: Example) -> None:
         example.world.wait(WITHIN / 2)
     for cancel in example.sent(Cancel, after=began):
         message = f"{READER} sent {cancel.message} for the new operation, as if it had already given up on it."
-        example.require(cancel.message.number in ended, message)
-    requests = [each.message for each in example.sent(Request) if each.message.card == "bo"]
+        example.require(cancel.message.number in ended, message, about=[cancel, _latest(example, "deliver", READER)])
+    requests = [request for request in example.sent(Request) if request.message.card == "bo"]
     for retry in requests[1:]:
-        message = f"{READER} retried {requests[0]} as {retry}, but a retry should have had the same number."
-        example.require(retry.number == requests[0].number, message)
-    example.expect_reply(call, Done("bo", 1), timeout=OUTCOME_TIMEOUT)
+        number, original = retry.message.number, requests[0].message.number
+        message = f"{READER} retried its Request with number={number}. It should have kept the same number, {original}."
+        example.require(number == original, message, about=[retry, requests[0]])
+    _expect_outcome(example, call, Done("bo", 1))
 
 
 @CLIENT_LADDER.step
@@ -254,9 +311,11 @@ def reports_done(example: Example) -> None:
     example.world.wait(EARLY)
     for request in example.sent(Request, sender=READER):
         problem = f"{READER} sent {request.message}, but"
-        example.require(request.message.number > 0, f"{problem} its number should have been positive.")
-        example.require(request.message.client == READER, f"{problem} its client should have been `self.id`.")
-    example.expect_reply(call, Done("ada", 1), timeout=OUTCOME_TIMEOUT)
+        example.require(request.message.number > 0, f"{problem} its number should have been positive.", about=request)
+        example.require(
+            request.message.client == READER, f"{problem} its client should have been `self.id`.", about=request
+        )
+    _expect_outcome(example, call, Done("ada", 1))
     _charge(example, Done("ada", 2))
 
 
@@ -279,14 +338,14 @@ def ignores_earlier_answer(example: Example) -> None:
     """
     _charge(example, Done("ada", 1))
     replies = example.sent(Reply, receiver=READER)
-    example.require(replies, f"{READER} reported Done without a Reply from the server.")
+    example.require(replies, f"{READER} reported Done without a Reply from the server.", about=example.sent(Done)[:1])
     example.note("The next Request is lost.")
     _lose_requests(example, times=1)
     call = example.start(READER, Charge("bo", WITHIN))
     example.world.wait(0.002)  # The charge must arrive first.
     example.note("A delayed duplicate of the first reply arrives:")
     example.send(SERVER, READER, replies[-1].message)
-    example.expect_reply(call, Done("bo", 1), timeout=OUTCOME_TIMEOUT)
+    _expect_outcome(example, call, Done("bo", 1))
     example.note("A duplicate of the second reply arrives while no operation is in progress:")
     example.send(SERVER, READER, example.sent(Reply, receiver=READER)[-1].message)
     _expect_outcomes(example, 2)
@@ -302,10 +361,10 @@ def reports_unknown(example: Example) -> None:
     _charge(example, Done("ada", 1))
     example.crash(SERVER)
     began = example.world.now
-    example.expect(READER, Charge("ada", LONG_WITHIN), Unknown(), timeout=LONG_WITHIN + 0.1)
+    unknown = example.expect(READER, Charge("ada", LONG_WITHIN), Unknown(), timeout=LONG_WITHIN + 0.1)
     waited = example.world.now - began
     message = f"{READER} reported Unknown after only {waited:.1f} of the {LONG_WITHIN:g} s that it was allowed."
-    example.require(waited > LONG_WITHIN / 2, message)
+    example.require(waited > LONG_WITHIN / 2, message, about=[unknown, example.sent(Done)[:1]])
     example.restart(SERVER)
     _charge_after_losses(example)
     example.wait(WITHIN)
@@ -324,18 +383,20 @@ def reports_failed(example: Example) -> None:
     _lose_requests(example, times=100_000)
     _charge(example, Failed())
     answers = example.sent(Cancelled, receiver=READER)
-    example.require(answers, f"{READER} reported Failed without a Cancelled from the server.")
+    example.require(
+        answers, f"{READER} reported Failed without a Cancelled from the server.", about=example.sent(Failed)[:1]
+    )
     example.note("From now on, every Cancel is lost too.")
     example.world.partition([READER], [SERVER], one_way=True)
     call = example.start(READER, Charge("bo", WITHIN))
     example.world.wait(ROUND_TRIP)
     example.note("A delayed duplicate of the earlier Cancelled arrives:")
     example.send(SERVER, READER, answers[-1].message)
-    example.expect_reply(call, Unknown(), timeout=OUTCOME_TIMEOUT)
+    _expect_outcome(example, call, Unknown())
     for cancel in example.sent(Cancel):
         for request in example.sent(Request, since=cancel.at + ROUND_TRIP):
-            message = f"{READER} sent {request.message} again after it had given up and sent {cancel.message}."
-            example.require(request.message.number != cancel.message.number, message)
+            message = f"{READER} sent Request {request.message.number} again after it had given up and sent its Cancel."
+            example.require(request.message.number != cancel.message.number, message, about=[request, cancel])
 
 
 # Task 3
@@ -346,8 +407,10 @@ VOLATILE_LADDER = Ladder("VolatileServer", nodes=lambda parts: {SERVER: parts["V
 def _incarnation(example: Example, number: int = 1) -> int:
     """Return the server's incarnation number, which it reveals by refusing a request."""
     refused: Refused = example.expect(SERVER, Request("n3", number, "ada", 0), Refused)
-    example.require(refused.number == number, f"The refusal should have carried the request's number, {number}.")
-    example.require(refused.incarnation > 0, "The refusal should have named a positive incarnation number.")
+    message = f"{SERVER} sent Refused with number={refused.number}. It should have had the request's number, {number}."
+    example.require(refused.number == number, message)
+    message = f"{SERVER} sent Refused with incarnation={refused.incarnation}. That number should have been positive."
+    example.require(refused.incarnation > 0, message)
     return refused.incarnation
 
 
@@ -360,11 +423,13 @@ def _expect_unchanged_storage(example: Example, kind: type[Request | Cancel]) ->
     for number in (1, 2):
         message = Request("n2", number, "ada", current) if kind is Request else Cancel("n2", number, current)
         example.call(SERVER, message)
+        delivery = _latest(example, "deliver", SERVER)
         snapshots.append(example.world.call(SERVER, Inspect()))
     before, after = snapshots
     for key, _ in sorted(before.checksums.items() ^ after.checksums.items()):
         example.fail(
-            f"The {kind.__name__} changed self.storage[{key!r}], but only a restart should change the storage."
+            f"The {kind.__name__} changed self.storage[{key!r}], but only a restart should change the storage.",
+            about=delivery,
         )
 
 
@@ -420,8 +485,10 @@ def cancels_in_memory(example: Example) -> None:
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 1, current), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2, current), Cancelled(2))
-    example.expect(SERVER, Cancel("n2", 1, current), Reply(1, "ada", 1), None)
-    example.expect(SERVER, Request("n2", 2, "ada", current), Cancelled(2))
+    late = Cancel("n2", 1, current)
+    example.expect(SERVER, late, Reply(1, "ada", 1), None)
+    with _depending_on(example, late):
+        example.expect(SERVER, Request("n2", 2, "ada", current), Cancelled(2))
 
 
 @VOLATILE_LADDER.step
@@ -434,7 +501,9 @@ def takes_new_incarnation(example: Example) -> None:
     for number in (2, 3):
         example.restart(SERVER)
         current = _incarnation(example, number)
-        example.require(current > earlier, f"The incarnation number should have been higher than {earlier}.")
+        message = f"After a restart, {SERVER} sent incarnation={current}. It should have been higher than {earlier}."
+        with _depending_on(example, _latest(example, "restart", SERVER)):
+            example.require(current > earlier, message)
         example.expect(SERVER, Request("n2", number, "ada", earlier), Refused(number, current))
         earlier = current
     _expect_unchanged_storage(example, Request)
@@ -457,8 +526,9 @@ def learns_incarnation(example: Example) -> None:
     for cancel in example.sent(Cancel)[-1:]:
         example.note(f"{READER} gave up, and sent {cancel.message}.")
         expected = addressed.get(cancel.message.number)
-        message = f"{READER}'s Cancel should have had incarnation={expected}, like the operation that it cancels."
-        example.require(not expected or cancel.message.incarnation == expected, message)
+        actual = cancel.message.incarnation
+        message = f"{READER} sent Cancel with incarnation={actual}, but that operation had incarnation={expected}."
+        example.require(not expected or actual == expected, message, about=cancel)
 
 
 @VOLATILE_LADDER.step
@@ -478,11 +548,13 @@ def reports_unknown_after_restart(example: Example) -> None:
     with example.world.drop(kind, SERVER, READER, times=100_000):
         while not example.sent(Reply, after=began) and example.world.now < deadline:
             example.world.wait(ROUND_TRIP)
-    example.require(example.sent(Reply, after=began), f"{SERVER} should have executed the second operation too.")
+    message = f"{SERVER} sent no Reply for the second operation. It should have executed that one too."
+    example.require(example.sent(Reply, after=began), message, about=call)
     example.note(f"{SERVER} executes the request, but its reply is lost.")
     example.restart(SERVER)
-    example.expect_reply(call, Unknown(), timeout=OUTCOME_TIMEOUT)
-    _charge(example, Done("ada", 1))
+    _expect_outcome(example, call, Unknown())
+    with _depending_on(example, _latest(example, "deliver", READER)):
+        _charge(example, Done("ada", 1))
 
 
 @VOLATILE_LADDER.step
@@ -501,10 +573,11 @@ def ignores_delayed_refusal(example: Example) -> None:
     with example.world.partition([READER], [SERVER], one_way=True):
         for refusal in refusals * 2:
             example.send(SERVER, READER, refusal.message)
-    example.expect_reply(call, Done("ada", 1), timeout=OUTCOME_TIMEOUT)
+    _expect_outcome(example, call, Done("ada", 1))
     example.restart(SERVER)
     example.call(READER, Charge("bo", WITHIN), timeout=OUTCOME_TIMEOUT)
     example.note("Another copy of the first refusal arrives:")
     for refusal in refusals:
         example.send(SERVER, READER, refusal.message)
-    _charge(example, Done("ada", 1))
+    with _depending_on(example, _latest(example, "deliver", READER)):
+        _charge(example, Done("ada", 1))

@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 from itertools import pairwise
+from typing import NoReturn
 
+from ds101.event import Event
+from ds101.labs.lab03.analysis.handlers import last_ack, last_concerning, last_round, last_timer
+from ds101.labs.lab03.analysis.swim_model import describe_reaction
 from ds101.labs.lab03.given import SUSPECTS, TRUSTS, Ack, Heartbeat, Ping, PingRequest, Round
 from ds101.labs.ladders import Example, Ladder, Peer, Sent
 from ds101.labs.ladders.example import ROUND_TRIP, NodesOf
+from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.model.node import on
+from ds101.text import join_names
 from ds101.units import Seconds
 
 PERIOD, TIMEOUT, HELPERS = 1.0, 3.0, 2  # The times are those of the primer's worked example.
@@ -37,18 +43,18 @@ def _among(part: str, peer: type[Peer] = Peer, peers: tuple[str, ...] = PEERS, *
     return lambda parts: {"n1": with_settings(parts[part], **settings), **dict.fromkeys(peers, peer)}
 
 
-def _logged_at(example: Example, line: str) -> list[Seconds]:
-    return [event.at for event in example.world.trace if event.kind == "log" and event.detail == line]
+def _logged(example: Example, line: str) -> list[Event]:
+    return [event for event in example.world.trace if event.kind == "log" and event.detail == line]
 
 
 def _is_suspected(example: Example, peer: str) -> bool:
-    return len(_logged_at(example, SUSPECTS + peer)) > len(_logged_at(example, TRUSTS + peer))
+    return len(_logged(example, SUSPECTS + peer)) > len(_logged(example, TRUSTS + peer))
 
 
-def _expect_verdict(example: Example, peer: str, *, suspected: bool, when: str) -> None:
+def _expect_verdict(example: Example, peer: str, *, suspected: bool, when: str, about: object) -> None:
     actual, expected = ("trusted", "suspected") if suspected else ("suspected", "trusted")
     message = f"{when}, n1 {actual} {peer}, but it should have {expected} it."
-    example.require(_is_suspected(example, peer) == suspected, message)
+    example.require(_is_suspected(example, peer) == suspected, message, about=about)
 
 
 # Task 1
@@ -68,11 +74,16 @@ def _expect_suspicion(
     example.note(f"{peer} is silent from {heard:.1f} s on. PERIOD is {PERIOD:g} s, and TIMEOUT is {setting:g} s.")
     while not _is_suspected(example, peer) and example.world.now < heard + deadline + SLACK:
         example.world.wait(PERIOD)
-    _expect_verdict(example, peer, suspected=True, when=f"After {deadline:.1f} s of silence")
-    suspected_at = _logged_at(example, SUSPECTS + peer)[-1]
-    example.note(f"n1 suspects {peer} at {suspected_at:.1f} s.")
-    message = f"n1 should have suspected {peer} only after {shortest:.1f} to {deadline:.1f} s of silence."
-    example.require(shortest - SLACK <= suspected_at - heard <= deadline + SLACK, message)
+    trace = example.world.trace
+    about = [last_concerning(trace, "n1", peer), last_round(trace, "n1")]
+    _expect_verdict(example, peer, suspected=True, when=f"After {deadline:.1f} s of silence", about=about)
+    suspicion = _logged(example, SUSPECTS + peer)[-1]
+    example.note(f"n1 suspects {peer} at {suspicion.at:.1f} s.")
+    silence = suspicion.at - heard
+    when = f"after {silence:.1f} s of silence" if silence >= 0 else "before its silence began"
+    message = f"n1 suspected {peer} {when}. It should have done so only after {shortest:.1f} to {deadline:.1f} s."
+    about = [suspicion, last_concerning(trace, "n1", peer, min(suspicion.at - ROUND_TRIP, heard + ROUND_TRIP))]
+    example.require(shortest - SLACK <= silence <= deadline + SLACK, message, about=about)
 
 
 def _revive_briefly(example: Example, peer: str) -> None:
@@ -81,7 +92,8 @@ def _revive_briefly(example: Example, peer: str) -> None:
     example.world.wait(ROUND_TRIP)
     example.crash(peer)  # A second heartbeat would hide a mistake in the handling of the first.
     example.world.wait(2 * PERIOD + SLACK)
-    _expect_verdict(example, peer, suspected=False, when="Two rounds later")
+    about = last_concerning(example.world.trace, "n1", peer)
+    _expect_verdict(example, peer, suspected=False, when=f"Two rounds after {peer}'s new heartbeat", about=about)
 
 
 @FIXED_LADDER.step
@@ -97,9 +109,10 @@ def sends_heartbeats(example: Example) -> None:
         example.wait(6 * PERIOD)
         for peer in PEERS:
             times = [heartbeat.at for heartbeat in example.sent(Heartbeat, sender="n1", receiver=peer)]
-            gap = max(after - before for before, after in pairwise([0.0, *times, 6 * PERIOD]))
-            message = f"n1 sent {peer} no heartbeat for {gap:.1f} s, although PERIOD was {period:g} s."
-            example.require(gap <= 1.5 * period + SLACK, message)
+            for before, after in pairwise([0.0, *times, 6 * PERIOD]):
+                if (gap := after - before) > 1.5 * period + SLACK:
+                    message = f"n1 sent {peer} no heartbeat for {gap:.1f} s, although PERIOD was {period:g} s."
+                    example.fail(message, about=last_round(example.world.trace, "n1", before + 1.5 * period))
 
 
 @FIXED_LADDER.step
@@ -127,7 +140,9 @@ def measures_from_heartbeat(example: Example) -> None:
     example.wait(6.5 * PERIOD)
     example.crash("n2")
     _expect_suspicion(example, "n2", timeout, timeout, setting=timeout)
-    example.require(not _logged_at(example, SUSPECTS + "n3"), "n1 also suspected n3, whose heartbeats all arrived.")
+    for suspicion in _logged(example, SUSPECTS + "n3"):
+        heard = last_concerning(example.world.trace, "n1", "n3", suspicion.at - ROUND_TRIP)
+        example.fail("n1 also suspected n3, whose heartbeats all arrived.", about=[suspicion, heard])
 
 
 @FIXED_LADDER.step
@@ -199,6 +214,22 @@ def _probes(example: Example) -> list[Sent[Ping]]:
     return list(first.values())
 
 
+def _fail_without_probe(example: Example, due: Seconds, deadline: Seconds) -> NoReturn:
+    """End the step, and say why the round's `Ping` began no probe, or that there was none."""
+    timer = last_round(example.world.trace, "n1")
+    for ping in example.sent(Ping, sender="n1", since=due - SLACK):
+        if timer and ping.event and ping.event.cause == timer.id:
+            origin, number = ping.message.origin, ping.message.number
+            message = f"n1 sent Ping with origin={origin!r}. It should have had origin='n1'."
+            example.require(origin == "n1", message, about=ping)
+            message = f"n1 sent its Ping to {ping.receiver}. It should have chosen one of its peers."
+            example.require(ping.receiver in PEERS, message, about=ping)
+            example.fail(f"n1 sent Ping with number={number} again. A new probe needs a new number.", about=ping)
+    example.fail(
+        f"By {deadline:.2f} s, n1 had sent no Ping for a new probe, although PERIOD was {PERIOD:g} s.", about=timer
+    )
+
+
 def _probe(example: Example, index: int) -> Sent[Ping]:
     """Wait until n1 has begun the probe with this index, and return it. Ask for the probes in order."""
     due = _probes(example)[index - 1].at + PERIOD if index else 0.0
@@ -206,11 +237,13 @@ def _probe(example: Example, index: int) -> Sent[Ping]:
     example.world.wait(max(0.0, due + SLACK - example.world.now))
     while len(probes := _probes(example)) <= index and example.world.now < deadline:
         example.world.wait(PERIOD / 4)
-    message = f"By {deadline:.2f} s, n1 should have sent a peer a Ping with the origin 'n1' and a new number."
-    example.require(len(probes) > index, f"{message} PERIOD was {PERIOD:g} s.")
+    if len(probes) <= index:
+        _fail_without_probe(example, due, deadline)
     probe = probes[index]
     example.note(f"At {probe.at:.2f} s, n1 → {probe.receiver}: {probe.message}")
-    example.require(probe.at >= due - SLACK, f"n1 began two probes in one round of {PERIOD:g} s.")
+    example.require(
+        probe.at >= due - SLACK, f"n1 began two probes in one round of {PERIOD:g} s.", about=[probe, probes[index - 1]]
+    )
     return probe
 
 
@@ -218,10 +251,15 @@ def _bystander(probe: Sent[Ping]) -> str:
     return next(peer for peer in PEERS if peer != probe.receiver)
 
 
+def _conclusion(example: Example, probe: Sent[Ping]) -> list[Event | None]:
+    """Return the event that ended a probe's round, and the last `Ack` that arrived during it."""
+    return [last_round(example.world.trace, "n1"), last_ack(example.world.trace, "n1", since=probe.at)]
+
+
 def _end_round(example: Example, probe: Sent[Ping], *, suspected: bool) -> None:
     example.world.wait(max(0.0, probe.at + PERIOD + SLACK - example.world.now))
     when = f"After a probe {'without' if suspected else 'with'} a matching Ack"
-    _expect_verdict(example, probe.receiver, suspected=suspected, when=when)
+    _expect_verdict(example, probe.receiver, suspected=suspected, when=when, about=_conclusion(example, probe))
 
 
 def _suspect_all(example: Example) -> None:
@@ -229,14 +267,21 @@ def _suspect_all(example: Example) -> None:
     for index in range(PROBE_ROUNDS):
         _end_round(example, _probe(example, index), suspected=True)
     for peer in PEERS:
-        is_pinged = any(probe.receiver == peer for probe in _probes(example))
-        example.require(is_pinged, f"n1 did not ping {peer} in {PROBE_ROUNDS} rounds.")
+        if not any(probe.receiver == peer for probe in _probes(example)):
+            example.fail(
+                f"n1 did not ping {peer} in {PROBE_ROUNDS} rounds.", about=last_round(example.world.trace, "n1")
+            )
 
 
 def _expect_sent(example: Example, kind: type[Ping | Ack], receiver: str, origin: str, number: int) -> None:
-    messages = [each.message for each in example.sent(kind, sender="n1", receiver=receiver)]
-    message = f"n1 should have sent {receiver} its {kind.__name__} with the origin {origin!r} and the number {number}."
-    example.require(any((each.origin, each.number) == (origin, number) for each in messages), message)
+    """Require this message, which n1 should have sent for the latest message from a peer."""
+    sends = example.sent(kind, sender="n1")
+    if any((sent.receiver, sent.message.origin, sent.message.number) == (receiver, origin, number) for sent in sends):
+        return
+    deliveries = [event for event in example.world.trace if (event.kind, event.node) == ("deliver", "n1")]
+    cause = next((event for event in reversed(deliveries) if event.src in PEERS), None)
+    wrong = next((sent.event for sent in sends if cause and sent.event and sent.event.cause == cause.id), None)
+    example.fail(f"n1 {describe_reaction(wrong, kind.__name__, receiver, origin, number)}.", about=wrong or cause)
 
 
 @PROBER_LADDER.step
@@ -277,9 +322,8 @@ def probes_in_turn(example: Example) -> None:
         began = example.mark()
         example.wait(rounds * (PERIOD + SLACK))
         for peer in MANY_PEERS:
-            example.require(
-                example.sent(Ping, receiver=peer, after=began), f"n1 did not ping {peer} in {rounds} rounds."
-            )
+            if not example.sent(Ping, receiver=peer, after=began):
+                example.fail(f"n1 did not ping {peer} in {rounds} rounds.", about=last_round(example.world.trace, "n1"))
 
 
 @PROBER_LADDER.step
@@ -312,28 +356,44 @@ def asks_helpers(example: Example) -> None:
             _expect_helpers(example, _probe(example, index), wanted)
     example.begin()
     probe = _probe(example, 0)
-    example.send(probe.receiver, "n1", Ack("n1", probe.message.number, {}))
+    ack = Ack("n1", probe.message.number, {})
+    example.send(probe.receiver, "n1", ack)
     example.wait(PERIOD / 2)
     for request in example.sent(PingRequest, sender="n1"):
-        example.fail(f"n1 sent {request.message} to {request.receiver}, although that probe had been answered.")
+        example.fail(
+            f"n1 sent {request.message} to {request.receiver}, although that probe had been answered.",
+            about=[request, ack],
+        )
 
 
 def _expect_helpers(example: Example, probe: Sent[Ping], wanted: int) -> None:
     due = probe.at + PERIOD / 3
     example.world.wait(PERIOD / 2)
     expected, helpers = PingRequest(probe.receiver, probe.message.number), set()
-    for request in example.sent(PingRequest, sender="n1", since=probe.at):
+    requests = example.sent(PingRequest, sender="n1", since=probe.at)
+    for request in requests:
         example.note(f"At {request.at:.2f} s, n1 → {request.receiver}: {request.message}")
         fields = PingRequest(request.message.target, request.message.number)  # It may be of a subclass.
         if fields == expected and abs(request.at - due) <= SLACK:
             helpers.add(request.receiver)
     others = [peer for peer in PEERS if peer != probe.receiver]
     count = min(wanted, len(others))
+    if len(helpers) == count and helpers <= set(others):
+        return
+    for request in requests:
+        fields = PingRequest(request.message.target, request.message.number)
+        example.require(fields == expected, mismatch("n1", fields, expected), about=[request, probe])
+        message = f"n1 sent a PingRequest to {request.receiver}. Only {join_names(others)} could help with this probe."
+        example.require(request.receiver in others, message, about=[request, probe])
+        message = f"n1 sent a PingRequest at {request.at:.2f} s. It was due at {due:.2f} s, a third into the round."
+        example.require(abs(request.at - due) <= SLACK, message, about=[request, probe])
     receivers = " and ".join(others) if count == len(others) else f"either {' or '.join(others)}"
-    message = f"At {due:.2f} s, n1 should have sent {expected} to {receivers}. HELPERS was {wanted}."
+    sent = f"a PingRequest to {join_names(sorted(helpers))}" if helpers else "no PingRequest"
+    message = f"At {due:.2f} s, n1 sent {sent}. HELPERS was {wanted}, so it should have asked {receivers}."
     if suspected := [peer for peer in others if peer not in helpers and _is_suspected(example, peer)]:
-        message += f" It left out {suspected[0]}, which it suspected."
-    example.require(len(helpers) == count and helpers <= set(others), message)
+        message += f"\nIt left out {suspected[0]}, which it suspected."
+    rejected = requests[count] if len(helpers) > count else last_timer(example.world.trace, "n1", due + SLACK)
+    example.fail(message, about=[rejected, probe])
 
 
 @PROBER_LADDER.step
@@ -392,27 +452,39 @@ SWIM_LADDER = Ladder("Swim", nodes=_among("Swim"))
 INITIAL = dict.fromkeys(("n1", *PEERS), (0, False))
 
 
-def _expect_entry(example: Example, news: dict[str, Entry], node: str, entry: Entry) -> None:
-    example.require(news.get(node) == entry, f"n1's news should have had the entry {entry} for {node}.")
+def _fail_on_entry(
+    example: Example, sent: Sent[Ping] | Sent[Ack], node: str, expected: str, source: object
+) -> NoReturn:
+    news = sent.message.news
+    actual = f"the entry {news[node]}" if node in news else "no entry"
+    example.fail(f"n1's news had {actual} for {node}. It should have had {expected}.", about=[sent, source])
 
 
-def _expect_own_entry(example: Example, news: dict[str, Entry], lowest: int) -> None:
-    number, suspected = news.get("n1", (-1, True))
-    message = f"n1's news should have had the entry ({lowest}, False) for n1, or one with a higher number."
-    example.require(number >= lowest and not suspected, message)
+def _expect_entry(example: Example, sent: Sent[Ping] | Sent[Ack], node: str, entry: Entry, source: object) -> None:
+    """Require an entry in a message's news. `source` is the message or event that should have produced it."""
+    if sent.message.news.get(node) != entry:
+        _fail_on_entry(example, sent, node, str(entry), source)
 
 
-def _table_after(example: Example, **entries: Entry) -> dict[str, Entry]:
-    """Send n1 some news, and return its table. It may answer before it merges, so this takes a second `Ping`."""
-    for _ in range(2):
+def _expect_own_entry(example: Example, sent: Sent[Ping] | Sent[Ack], lowest: int, source: object) -> None:
+    number, suspected = sent.message.news.get("n1", (-1, True))
+    if number < lowest or suspected:
+        _fail_on_entry(example, sent, "n1", f"({lowest}, False), or a higher number", source)
+
+
+def _table_after(example: Example, **entries: Entry) -> tuple[Ping, Sent[Ack]]:
+    """Send n1 some news. Return the `Ping` that brought it, and an `Ack` with the resulting table."""
+    pings = []
+    for _ in range(2):  # n1 may answer before it merges.
         ping = Ping("n2", len(example.sent(Ping, sender="n2")) + 1, INITIAL | entries)
+        pings.append(ping)
         example.send("n2", "n1", ping)
         _expect_sent(example, Ack, "n2", "n2", ping.number)
     del example.lines[-2:]
-    news = example.sent(Ack, sender="n1", resent=False)[-1].message.news
+    ack = example.sent(Ack, sender="n1", resent=False)[-1]
     example.note(f"n1 receives the news {ping.news}.")
-    example.note(f"Afterward, n1 answers a Ping with the news {news}.")
-    return news
+    example.note(f"Afterward, n1 answers a Ping with the news {ack.message.news}.")
+    return pings[0], ack
 
 
 def _expect_same_news_everywhere(example: Example) -> None:
@@ -422,14 +494,19 @@ def _expect_same_news_everywhere(example: Example) -> None:
     example.send("n4", "n1", Ping("n4", 1, INITIAL))
     example.send("n2", "n1", PingRequest("n3", 2))
     _probe(example, 0)  # A later probe would need `conclude`, which belongs to the last step.
-    sent = [each.message for each in example.sent(Message, sender="n1", after=merged, resent=False)]
-    messages = [message for message in sent if isinstance(message, Ping | Ack)]
-    is_kept = any(message.news.get("n3") == (1, False) for message in messages[-1:])
-    for message in messages:
+    sends = example.sent(Message, sender="n1", after=merged, resent=False)
+    messages = [(sent, sent.message) for sent in sends if isinstance(sent.message, Ping | Ack)]
+    is_kept = any(message.news.get("n3") == (1, False) for _, message in messages[-1:])
+    for sent, message in messages:
         if not message.news or (is_kept and message.news.get("n3") != (1, False)):
             kind, trigger = ("Ack", "Ping") if isinstance(message, Ack) else ("Ping", "PingRequest")
             example.note(f"After the {trigger} from {message.origin}, n1 sent {message}.")
-            example.fail(f"This {kind} should have had `self.outgoing_news()` as its news. Look at your `Prober`.")
+            actual = "outdated news about n3" if message.news else "news={}"
+            example.fail(
+                f"n1 sent {kind} with {actual}. Its news should have been `self.outgoing_news()`.",
+                about=sent,
+                hint=f"Look at your `Prober`, which creates this `{kind}`.",
+            )
 
 
 @SWIM_LADDER.step
@@ -439,10 +516,11 @@ def sends_table(example: Example) -> None:
     In `start`, create the table, with `(0, False)` for each peer and for yourself, and then call `super().start()`.
     Return the table from `outgoing_news`.
     """
-    news = _probe(example, 0).message.news
+    probe = _probe(example, 0)
+    start = [event for event in example.world.trace if (event.kind, event.node) == ("start", "n1")]
     for peer in PEERS:
-        _expect_entry(example, news, peer, (0, False))
-    _expect_own_entry(example, news, lowest=0)
+        _expect_entry(example, probe, peer, (0, False), start)
+    _expect_own_entry(example, probe, lowest=0, source=start)
 
 
 @SWIM_LADDER.step
@@ -458,8 +536,9 @@ def keeps_newer_entry(example: Example) -> None:
     newest = (0, False)
     for received in ((0, True), (0, False), (1, False), (0, True)):
         newest = max(newest, received)
-        _expect_entry(example, _table_after(example, n3=received), "n3", newest)
-        _expect_verdict(example, "n3", suspected=newest[1], when=f"With the entry {newest}")
+        ping, ack = _table_after(example, n3=received)
+        _expect_entry(example, ack, "n3", newest, ping)
+        _expect_verdict(example, "n3", suspected=newest[1], when=f"With the entry {newest}", about=ping)
 
 
 @SWIM_LADDER.step
@@ -470,7 +549,8 @@ def refutes(example: Example) -> None:
     Never lower your number.
     """
     for received, lowest in ((0, 1), (5, 6), (0, 6)):
-        _expect_own_entry(example, _table_after(example, n1=(received, True)), lowest)
+        ping, ack = _table_after(example, n1=(received, True))
+        _expect_own_entry(example, ack, lowest, ping)
 
 
 @SWIM_LADDER.step
@@ -485,8 +565,9 @@ def spreads_failed_probe(example: Example) -> None:
     other = _bystander(probe)
     example.send(other, "n1", Ping(other, 1, INITIAL | {probe.receiver: (2, False)}))
     _end_round(example, probe, suspected=True)
+    conclusion = _conclusion(example, probe)
     _probe(example, 1)  # This Ping may have left just before n1 concluded the first probe.
-    _expect_entry(example, _probe(example, 2).message.news, probe.receiver, (2, True))
+    _expect_entry(example, _probe(example, 2), probe.receiver, (2, True), conclusion)
     example.begin()
     probe = _probe(example, 0)
     target, other = probe.receiver, _bystander(probe)
@@ -494,4 +575,5 @@ def spreads_failed_probe(example: Example) -> None:
     example.send(target, "n1", Ack("n1", probe.message.number, INITIAL))
     example.note("The Round ends.")
     example.world.wait(PERIOD)
-    _expect_verdict(example, target, suspected=True, when="After a successful probe that brought no refutation")
+    when = "After a successful probe that brought no refutation"
+    _expect_verdict(example, target, suspected=True, when=when, about=_conclusion(example, probe))

@@ -16,6 +16,7 @@ from ds101.labs.lab03.analysis.checks import (
     has_relayed_ack,
     is_reachable,
 )
+from ds101.labs.lab03.analysis.handlers import last_concerning
 from ds101.labs.lab03.analysis.swim_model import ProbeModel, wrong_own_entries, wrong_peer_entries
 from ds101.labs.lab03.analysis.timeline import Timeline, news_of, without_timers
 from ds101.labs.lab03.scenarios import probe_rounds
@@ -141,7 +142,9 @@ def probe_completeness(run: Run) -> CheckResult:
                 continue
             if (at := line.first(node, peer, False, deadline, end)) is not None:
                 text = f"{peer} had been down since {outage.begin:.2f} s, but {node} trusted it at {at:.2f} s."
-                return line.failure(CRASH_DETECTED, text, at - (len(line.nodes) + 1) * line.period, at)
+                is_change = at > deadline  # Otherwise, the node had not suspected the peer in time.
+                about = [last_concerning(run.trace, node, peer, at)] if is_change else line.conclusion(node, peer, at)
+                return line.failure(CRASH_DETECTED, text, at - (len(line.nodes) + 1) * line.period, at, *about)
             exercised |= line.first(node, peer, False, begin, begin) is not None and begin > 2 * line.period
     model = ProbeModel(line)
     for failure in chain(model.schedule(), model.conclusions(answered=False), model.baseless_verdicts(suspected=False)):
@@ -175,7 +178,8 @@ def probe_accuracy(run: Run) -> CheckResult:
             is_stuck = line.first(node, peer, False, begin, end) is None
             if is_stuck and is_reachable(line, node, peer, begin, end):
                 text = f"At {end:.2f} s, {node} still suspected {peer}, which had been reachable for {rounds} rounds."
-                return line.failure(RECOVERY_DETECTED, text, end - len(line.nodes) * line.period, end)
+                about = line.conclusion(node, peer, end)
+                return line.failure(RECOVERY_DETECTED, text, end - len(line.nodes) * line.period, end, *about)
     model = ProbeModel(line)
     verdicts = chain(model.conclusions(answered=True), model.baseless_verdicts(suspected=True))
     for failure in chain(model.replies(), model.missing_help(), verdicts):
@@ -288,7 +292,8 @@ def convergence(run: Run) -> CheckResult:
             verdict = f"trusted {peer}, which was down" if is_down else f"suspected {peer}, which was running"
             rule = CRASHED_NODES_SUSPECTED if is_down else RUNNING_NODES_TRUSTED
             text = f"More than {rounds} rounds after the last fault, {node} {verdict}."
-            return line.failure(rule, text, line.end - len(line.nodes) * line.period, line.end)
+            about = line.conclusion(node, peer, line.end) if is_down else [last_concerning(run.trace, node, peer)]
+            return line.failure(rule, text, line.end - len(line.nodes) * line.period, line.end, *about)
     if line.is_real and any(entry[1] for send in line.sends for entry in (news_of(send) or {}).values()):
         return holds()  # This short run has a crash, but no false suspicion to refute.
     return _if_refuted(line) if run.down else inconclusive("No node stayed down.")

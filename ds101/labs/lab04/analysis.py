@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum, auto
 from math import inf
 from typing import NamedTuple
@@ -173,6 +173,11 @@ class _Request:
     value: str = ""
     share: float | None = None  # The latest backoff, as a share of its limit.
     budget: str = ""  # The facts that decided whether it may be retried.
+    handlers: list[Event] = field(default_factory=list)  # The last events that changed its state, newest first.
+
+    def changed_by(self, trigger: Event) -> None:
+        if not self.handlers or self.handlers[0] is not trigger:
+            self.handlers = [trigger, *self.handlers[:1]]
 
 
 class Choice(NamedTuple):
@@ -189,11 +194,12 @@ class Choice(NamedTuple):
     load: int
     healthy: dict[str, int]
     epoch: int
+    send: Event
 
 
-def broken_at(at: float, text: str, rule: Requirement) -> CheckResult:
+def broken_at(at: float, text: str, rule: Requirement, *about: Event | None) -> CheckResult:
     """Return a failure whose counterexample ends at this time."""
-    return broken(f"At {at:.3f} s, {text}", evidence=Span(0.0, at + EPSILON), rule=rule)
+    return broken(f"At {at:.3f} s, {text}", evidence=Span(0.0, at + EPSILON), rule=rule, about=about)
 
 
 class Monitor:
@@ -205,12 +211,14 @@ class Monitor:
         self.backoffs = defaultdict[int, list[float]](list)  # By the attempt that timed out, as shares of the limit.
         self.repeats: list[bool] = []  # For each backoff after a request's first, whether its share was the same again.
         self.reliable_choices: int | None = None  # After this many choices, a violation made the loads uncertain.
+        self.timeouts: dict[int, Event] = {}  # For each attempt's number, the last event before such a backoff.
         self.responses = 0
         self._settings, self._retries = run.settings, retries
         self._period = run.settings["PERIOD"]
         self._margin = run.settings.get("margin", 0.0) + EPSILON
         self._backends = [node for node in run.classes if node != BALANCER]
         self._now, self._epoch = 0.0, 0
+        self._round: Event | None = None  # The latest event that began a round of health checks, or should have.
         self._reset(running=False)
         self._timers = {
             (event.cause, event.body["id"], event.body["attempt"])
@@ -225,18 +233,22 @@ class Monitor:
                 self._time_out(overdue, at=self._deadline(overdue))
             self._check_deadlines()
             request = self._receive(trigger)
+            if request:
+                request.changed_by(trigger)
             for send in sends:
-                self._check_send(send)
+                self._check_send(send, trigger)
+            if trigger.kind in ("start", "restart") or trigger.type == "Probe":
+                self._round = trigger
             if request and request.state in URGENT_STATES:
                 problem = f"request {request.id} {request.state.value}, but n1 sent nothing for it.{request.budget}"
                 requirement = WITHIN_BUDGET if request.budget else URGENT_STATES[request.state]
-                self._report(RuleGroup.REPLY, requirement, problem)
+                self._report(RuleGroup.REPLY, requirement, problem, *request.handlers)
                 self._finish(request)
         self._now = max((event.at for event in run.trace), default=0.0)
         self._check_deadlines()
 
-    def _report(self, rule: RuleGroup, requirement: Requirement, text: str) -> None:
-        self.violations.setdefault(rule, broken_at(self._now, text, requirement))
+    def _report(self, rule: RuleGroup, requirement: Requirement, text: str, *about: Event | None) -> None:
+        self.violations.setdefault(rule, broken_at(self._now, text, requirement, *about))
         if rule in (RuleGroup.REPLY, RuleGroup.BUDGET) and self.reliable_choices is None:
             self.reliable_choices = len(self.choices)
 
@@ -246,6 +258,7 @@ class Monitor:
         self._started = self._now if running else inf
         self._pinged: dict[str, float] = {}
         self._ponged = dict.fromkeys(self._backends, -inf)
+        self._pongs: dict[str, Event] = {}  # The latest one from each backend.
         self._heard = dict.fromkeys(self._backends, self._now)
         self._tokens = self._settings.get("MAX_TOKENS", 0)
 
@@ -277,7 +290,7 @@ class Monitor:
                 gap := self._now - self._pinged.get(backend, self._started)
             ) > MAX_PING_GAP * self._period + self._margin:
                 problem = f"n1 had not pinged {backend} for {gap / self._period:.1f} periods."
-                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
+                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{PING_RULE}", self._round)
         for request in self._pending.values():
             waited = self._now - request.since - self._margin
             if request.state is State.OUTSTANDING and waited > (timeout := self._settings["TIMEOUT"]):
@@ -286,19 +299,21 @@ class Monitor:
                     RuleGroup.REPLY,
                     EXPIRES_ON_TIME,
                     f"{timer} had not fired, although its TIMEOUT of {timeout:g} s had passed.",
+                    *request.handlers,
                 )
             elif request.state is State.EXHAUSTED and waited > 0:
                 problem = f"request {request.id} had timed out at {request.since:.3f} s, but n1 had not replied Failed."
                 if request.budget:
-                    self._report(RuleGroup.REPLY, WITHIN_BUDGET, f"{problem}{request.budget}")
+                    self._report(RuleGroup.REPLY, WITHIN_BUDGET, f"{problem}{request.budget}", *request.handlers)
                 else:
-                    self._report(RuleGroup.REPLY, EXPIRES_ON_TIME, f"{problem} {TIMEOUT_RULE}")
+                    self._report(RuleGroup.REPLY, EXPIRES_ON_TIME, f"{problem}\n{TIMEOUT_RULE}", *request.handlers)
             elif request.state is State.WAITING and waited > (limit := self._backoff_limit(request)):
                 self._report(
                     RuleGroup.BACKOFF,
                     LONGEST_BACKOFF,
-                    f"request {request.id} was still waiting for its retry. Attempt {request.attempt} timed out at "
-                    f"{request.since:.3f} s, and the longest backoff after that attempt is {limit:g} s.",
+                    f"request {request.id} was still waiting for its retry, although the longest backoff was "
+                    f"{limit:g} s.\nAttempt {request.attempt} timed out at {request.since:.3f} s.",
+                    *request.handlers,
                 )
 
     def _receive(self, event: Event) -> _Request | None:
@@ -318,6 +333,7 @@ class Monitor:
             self._epoch += event.src not in self._healthy(self._now)
         if event.type == "Pong":
             self._ponged[event.src] = self._now
+            self._pongs[event.src] = event
         request = self._pending.get(event.body["id"]) if event.type in ("Result", "Expire") else None
         if request is None or (request.state, request.attempt) != (State.OUTSTANDING, event.body["attempt"]):
             return None
@@ -335,12 +351,13 @@ class Monitor:
                 RuleGroup.REPLY,
                 EXPIRES_ON_TIME,
                 f"request {request.id} expired after {waited:.3f} s, but TIMEOUT is {timeout:g} s.",
+                *request.handlers,
             )
         request.state, request.since = State.EXHAUSTED, at
         if self._retries:
             attempts, cost, capacity = (self._settings[name] for name in ("MAX_ATTEMPTS", "RETRY_COST", "MAX_TOKENS"))
             request.budget = (
-                f" When attempt {request.attempt} of at most {attempts} timed out, the bucket should have held "
+                f"\nWhen attempt {request.attempt} of at most {attempts} timed out, the bucket should have held "
                 f"{self._tokens} of {capacity} tokens, and a retry costs {cost}."
             )
             if request.attempt < attempts and self._tokens >= cost:
@@ -350,23 +367,27 @@ class Monitor:
     def _healthy(self, at: float) -> list[str]:
         return [node for node in self._backends if at - self._ponged[node] < HEALTHY_PERIODS * self._period - EPSILON]
 
-    def _check_send(self, send: Event) -> None:
+    def _check_send(self, send: Event, trigger: Event) -> None:
         if send.type == "Ping":
             if (gap := self._now - self._pinged.get(send.dst, -inf)) < MIN_PING_GAP * self._period - EPSILON:
                 problem = f"n1 pinged {send.dst} again after only {gap / self._period:.2f} periods."
-                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem} {PING_RULE}")
+                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{PING_RULE}", send, self._round)
             self._pinged[send.dst] = self._now
+            self._round = trigger
             return
         is_forward = send.type == "Forward" and send.dst in self._backends
         request = self._pending.get(send.body["id"]) if is_forward else self._by_client.get(send.dst)
         if request is None:
+            sent = f"Forward with id={send.body['id']}" if is_forward else send.type
             self._report(
                 RuleGroup.REPLY,
                 KNOWN_REQUEST,
-                f"n1 sent {send.type} to {send.dst}, which belongs to no unanswered request.",
+                f"n1 sent {sent} to {send.dst}, which belongs to no unanswered request.",
+                send,
             )
         elif is_forward:
             self._check_forward(request, send)
+            request.changed_by(trigger)
         else:
             self._check_reply(request, send)
             self._finish(request)
@@ -375,14 +396,23 @@ class Monitor:
         if request.state not in (State.NEW, State.WAITING):
             rule = RuleGroup.BUDGET if self._retries and request.state is State.EXHAUSTED else RuleGroup.REPLY
             requirement = WITHIN_BUDGET if rule is RuleGroup.BUDGET else NO_EXTRA_ATTEMPT
-            note = f" {HEDGING_RULE}" if request.state is State.OUTSTANDING else request.budget
-            self._report(rule, requirement, f"n1 forwarded request {request.id}, which {request.state.value}.{note}")
+            note = f"\n{HEDGING_RULE}" if request.state is State.OUTSTANDING else request.budget
+            self._report(
+                rule,
+                requirement,
+                f"n1 forwarded request {request.id}, which {request.state.value}.{note}",
+                send,
+                *request.handlers,
+            )
         if (send.body["attempt"], send.body["key"]) != (request.attempt + 1, request.key):
-            expected = f"Forward({request.id}, {request.attempt + 1}, {request.key!r})"
+            name, expected = (
+                ("key", request.key) if send.body["key"] != request.key else ("attempt", request.attempt + 1)
+            )
             self._report(
                 RuleGroup.REPLY,
                 FORWARD_MATCHES,
-                f"n1 should have sent {expected}, but the fields were {dict(send.body)}.",
+                f"n1 sent Forward with {name}={send.body[name]!r}. It should have had {name}={expected!r}.",
+                send,
             )
         if request.state is State.WAITING:
             waited = self._now - request.since
@@ -393,7 +423,9 @@ class Monitor:
                     RuleGroup.BACKOFF,
                     SHORTEST_BACKOFF,
                     f"n1 retried request {request.id} only {waited:.3f} s after attempt {request.attempt} timed out. "
-                    f"That backoff must be between {limit / 2:g} and {limit:g} s, which rules out full jitter.",
+                    f"That backoff must be between {limit / 2:g} and {limit:g} s.\nThis rules out full jitter.",
+                    send,
+                    *request.handlers,
                 )
         dead = [
             node
@@ -405,14 +437,16 @@ class Monitor:
             self._report(
                 RuleGroup.HEALTH,
                 AVOIDS_DEAD,
-                f"n1 chose {send.dst}, which had been silent for {silence:.1f} periods.",
+                f"n1 chose {send.dst}, which had been silent for {silence:.1f} periods. The limit is {DEAD_PERIODS}.",
+                send,
+                self._pongs.get(send.dst),
             )
         busy = [other.backend for other in self._pending.values() if other.state is State.OUTSTANDING]
         healthy = {node: busy.count(node) for node in self._healthy(send.at)}
         is_ambiguous = len(healthy) + len(dead) < len(self._backends)
         self._epoch += is_ambiguous
         self.choices.append(
-            Choice(self._now, request.id, request.key, send.dst, busy.count(send.dst), healthy, self._epoch)
+            Choice(self._now, request.id, request.key, send.dst, busy.count(send.dst), healthy, self._epoch, send)
         )
         self._epoch += is_ambiguous
         request.state, request.since, request.budget = State.OUTSTANDING, self._now, ""
@@ -422,6 +456,7 @@ class Monitor:
     def _record_backoff(self, request: _Request) -> None:
         share = (self._now - request.since) / self._backoff_limit(request)
         self.backoffs[request.attempt].append(share)
+        self.timeouts[request.attempt] = request.handlers[0]
         if request.share is not None:
             self.repeats.append(abs(share - request.share) < 0.001)
         request.share = share
@@ -435,17 +470,26 @@ class Monitor:
                     RuleGroup.REPLY,
                     SAME_VALUE,
                     f"{problem} with {send.body['value']!r} instead of {request.value!r}.",
+                    send,
                 )
         elif send.type != "Failed" or request.state not in (State.NEW, State.WAITING, State.EXHAUSTED):
-            note = f" {LATE_RESULT_RULE}" if send.type == "Response" else ""
+            note = f"\n{LATE_RESULT_RULE}" if send.type == "Response" else ""
             requirement = REPLY_RULES.get(request.state, REPLY_MATCHES_ATTEMPT)
-            self._report(RuleGroup.REPLY, requirement, f"{problem}, which {request.state.value}.{note}")
+            self._report(
+                RuleGroup.REPLY, requirement, f"{problem}, which {request.state.value}.{note}", send, *request.handlers
+            )
         elif request.state is State.WAITING and self._now - request.since < self._backoff_limit(request) / 2 - EPSILON:
-            self._report(RuleGroup.BUDGET, USES_BUDGET, f"{problem}, which {request.state.value}.{request.budget}")
+            self._report(
+                RuleGroup.BUDGET,
+                USES_BUDGET,
+                f"{problem}, which {request.state.value}.{request.budget}",
+                send,
+                *request.handlers,
+            )
         elif request.state is not State.EXHAUSTED and (healthy := self._healthy(send.at)):
             age = (self._now - self._ponged[healthy[0]]) / self._period
             problem += f", although {healthy[0]}'s Pong was only {age:.1f} periods old."
-            self._report(RuleGroup.AVAILABILITY, USES_HEALTHY, f"{problem} {PONG_RULE}")
+            self._report(RuleGroup.AVAILABILITY, USES_HEALTHY, f"{problem}\n{PONG_RULE}", send, self._pongs[healthy[0]])
         elif request.state is State.WAITING:
             self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
 

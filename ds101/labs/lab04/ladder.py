@@ -5,12 +5,16 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 from itertools import pairwise
+from math import inf
+from typing import Any, NoReturn
 
+from ds101.event import TRIGGERS, Event
 from ds101.labs.lab04.analysis import DEAD_PERIODS, EPSILON, MAX_PING_GAP, MIN_PING_GAP
 from ds101.labs.lab04.given import Failed, Forward, Ping, Pong, Request, Response, Result
 from ds101.labs.lab04.harness import BALANCER, behind
 from ds101.labs.ladders import Example, Ladder, Sent
 from ds101.labs.ladders.example import ROUND_TRIP, NodesOf
+from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.text import counted, join_names
 
 BACKENDS = ("n2", "n3", "n4")
@@ -50,6 +54,18 @@ def _attempts(example: Example, number: int) -> list[Sent[Forward]]:
     return [attempt for attempt in example.sent(Forward, sender=BALANCER) if attempt.message.id == number]
 
 
+def _handlers(example: Example, number: int) -> list[Event]:
+    """Return the last two messages or timers that the balancer handled for a request, newest first."""
+    triggers = [event for event in example.world.trace if event.node == BALANCER and event.kind in TRIGGERS]
+    return [event for event in reversed(triggers) if event.body.get("id") == number][:2]
+
+
+def _last_round(example: Example, until: float = inf) -> list[Event]:
+    """Return the balancer's last timer by this time that was not for a request, or else its start."""
+    events = [event for event in example.world.trace if event.node == BALANCER and event.at <= until]
+    return [event for event in events if event.kind in ("start", "fire") and "id" not in event.body][-1:]
+
+
 def _submit(example: Example, number: int) -> list[Sent[Forward]]:
     """Send a request from a client of its own, and return the attempts that it causes at once."""
     example.start(BALANCER, Request(number, "menu"), client=f"c{number}")
@@ -65,9 +81,28 @@ def _submit(example: Example, number: int) -> list[Sent[Forward]]:
 def _request(example: Example, number: int) -> Sent[Forward]:
     """Send a request that must be forwarded, and return its first attempt."""
     attempts = _submit(example, number)
-    fields = [(each.message.attempt, each.message.key) for each in attempts if each.receiver in BACKENDS]
-    example.require(fields == [(1, "menu")], f"n1 should have sent {Forward(number, 1, 'menu')} to one backend.")
+    expected = Forward(number, 1, "menu")
+    forwarded = [attempt for attempt in attempts if attempt.receiver in BACKENDS]
+    if not forwarded:
+        _fail_unforwarded(example, expected)
+    first, *extra = forwarded
+    if (first.message.attempt, first.message.key) != (expected.attempt, expected.key):
+        example.fail(mismatch(BALANCER, first.message, expected), about=first)
+    message = f"n1 sent {len(forwarded)} Forwards for request {number}. It should have sent only one."
+    example.require(not extra, message, about=[extra[:1], first])
     return attempts[0]
+
+
+def _fail_unforwarded(example: Example, expected: Forward) -> NoReturn:
+    """End the step, and say what the balancer did with a request instead of forwarding it."""
+    handlers = _handlers(example, expected.id)
+    causes = {handler.id for handler in handlers}
+    expectation = f"It should have sent {expected} to one backend."
+    for kind in (Forward, Failed, Response):
+        for sent in example.sent(kind, sender=BALANCER):
+            if sent.event and sent.event.cause in causes:
+                example.fail(f"n1 sent {shown(sent.message)} to {sent.receiver}. {expectation}", about=sent)
+    example.fail(f"n1 did not forward request {expected.id}. {expectation}", about=handlers)
 
 
 def _finish(example: Example, attempt: Sent[Forward]) -> None:
@@ -77,11 +112,20 @@ def _finish(example: Example, attempt: Sent[Forward]) -> None:
 
 def _expect_replies(example: Example, number: int, *expected: Response | Failed) -> None:
     """Require that a request's client has received exactly these replies so far, or subclasses of them."""
-    replies = [Response(each.message.value) for each in example.sent(Response, receiver=f"c{number}")]
-    received = [*replies, *(Failed() for _ in example.sent(Failed, receiver=f"c{number}"))]
-    actual, wanted = (" and ".join(map(repr, each)) or "no reply" for each in (received, expected))
-    message = f"By now, the client of request {number} should have received {wanted}, but it has received {actual}."
-    example.require(received == list(expected), message)
+    client = f"c{number}"
+    replies: list[Sent[Any]] = [*example.sent(Response, receiver=client), *example.sent(Failed, receiver=client)]
+    replies.sort(key=lambda reply: reply.at)
+    received = [Response(reply.message.value) if isinstance(reply.message, Response) else Failed() for reply in replies]
+    if received == list(expected):
+        return
+    if received[1:] and received[:1] == list(expected):
+        example.fail(
+            f"n1 sent a second reply to request {number}: {received[1]} after {received[0]}.",
+            about=[replies[1], replies[0]],
+        )
+    actual, wanted = (shown(messages[0]) if messages else "no reply" for messages in (received, expected))
+    message = f"n1 sent {actual} for request {number}. At this point, its client should have received {wanted}."
+    example.fail(message, about=[replies[:1], _handlers(example, number)])
 
 
 def _fail_all(example: Example, backends: tuple[str, ...]) -> None:
@@ -89,7 +133,10 @@ def _fail_all(example: Example, backends: tuple[str, ...]) -> None:
     _await_pongs(example, backends)
     _await_death(example, *backends)
     for attempt in _submit(example, 1):
-        example.fail(f"n1 sent a Forward to {attempt.receiver}, which was dead. It should have replied {Failed()}.")
+        example.fail(
+            f"n1 sent a Forward to {attempt.receiver}, which was dead. It should have replied {Failed()}.",
+            about=attempt,
+        )
     _expect_replies(example, 1, Failed())
 
 
@@ -98,7 +145,8 @@ def _avoid_absent_backend(example: Example) -> None:
     example.begin()
     _await_death(example, "n2")
     for number in (1, 2, 3):
-        example.require(_request(example, number).receiver != "n2", "n1 sent a Forward to n2, which was dead.")
+        attempt = _request(example, number)
+        example.require(attempt.receiver != "n2", "n1 sent a Forward to n2, which was dead.", about=attempt)
 
 
 # Task 1
@@ -115,14 +163,16 @@ def pings(example: Example) -> None:
     """
     example.wait(5 * PERIOD)
     for backend in BACKENDS:
-        times = [ping.at for ping in example.sent(Ping, receiver=backend)]
-        longest = max(after - before for before, after in pairwise([0.0, *times, 5 * PERIOD]))
-        shortest = min((after - before for before, after in pairwise(times)), default=PERIOD)
+        sent = example.sent(Ping, receiver=backend)
         setting = f"although PERIOD was {PERIOD:g} s"
-        message = f"n1 did not ping {backend} for {longest:.2f} s, {setting}."
-        example.require(longest <= MAX_PING_GAP * PERIOD + EPSILON, message)
-        message = f"n1 pinged {backend} twice within {shortest:.2f} s, {setting}."
-        example.require(shortest >= MIN_PING_GAP * PERIOD - EPSILON, message)
+        for before, after in pairwise([0.0, *(ping.at for ping in sent), 5 * PERIOD]):
+            if after - before > MAX_PING_GAP * PERIOD + EPSILON:
+                message = f"n1 did not ping {backend} for {after - before:.2f} s, {setting}."
+                example.fail(message, about=_last_round(example, before + MAX_PING_GAP * PERIOD))
+        for first, second in pairwise(sent):
+            gap = second.at - first.at
+            message = f"n1 pinged {backend} twice within {gap:.2f} s, {setting}."
+            example.require(gap >= MIN_PING_GAP * PERIOD - EPSILON, message, about=[second, first])
 
 
 @BALANCER_LADDER.step
@@ -188,11 +238,13 @@ def takes_turns(example: Example) -> None:
     Let `forward` pass the list of backends to `choose`, which picks one with a counter that grows with each request.
     """
     _await_pongs(example)
-    chosen: list[str] = []
+    attempts: list[Sent[Forward]] = []
     for number in range(1, 7):
-        backend = _request(example, number).receiver
-        example.require(backend not in chosen[-2:], f"{backend} got another request before each backend had its turn.")
-        chosen.append(backend)
+        attempt = _request(example, number)
+        for earlier in attempts[-2:]:
+            message = f"{attempt.receiver} got another request before each backend had its turn."
+            example.require(attempt.receiver != earlier.receiver, message, about=[attempt, earlier])
+        attempts.append(attempt)
 
 
 @BALANCER_LADDER.step
@@ -219,10 +271,13 @@ def uses_recovered_backend(example: Example) -> None:
     while not example.sent(Pong, after=restarted) and example.world.now < deadline:
         example.world.wait(SLACK)
     example.world.wait(ROUND_TRIP)
-    example.require(example.sent(Ping, receiver="n3", after=restarted), "n1 sent no Ping to n3 after its restart.")
+    if not example.sent(Ping, receiver="n3", after=restarted):
+        example.fail("n1 sent no Ping to n3 after its restart.", about=_last_round(example))
     example.note(f"n3 → n1: {Pong()}")
     for number in (2, 3, 4):
-        example.require(_request(example, number).receiver == "n3", "n1 should have chosen n3, the only healthy one.")
+        attempt = _request(example, number)
+        message = f"n1 chose {attempt.receiver}, which was dead. It should have chosen n3, the only healthy backend."
+        example.require(attempt.receiver == "n3", message, about=attempt)
 
 
 @BALANCER_LADDER.step
@@ -249,7 +304,8 @@ def _add_load(example: Example, outstanding: list[Sent[Forward]], numbers: Itera
         chosen = outstanding[-1].receiver
         listed = join_names([f"{loads[backend]} at {backend}" for backend in BACKENDS])
         is_lowest = loads[chosen] == min(loads[backend] for backend in BACKENDS)
-        example.require(is_lowest, f"n1 chose {chosen}, although the loads were {listed}.")
+        message = f"n1 chose {chosen}, although the outstanding attempts were {listed}."
+        example.require(is_lowest, message, about=outstanding[-1])
 
 
 @LEAST_LOADED_LADDER.step
@@ -313,8 +369,19 @@ def _expect_attempts(example: Example, number: int, count: int) -> list[Sent[For
     """Return the first attempts of a request, of which there must be at least `count`."""
     attempts = _attempts(example, number)[:count]
     made, expected = [each.message.attempt for each in attempts], list(range(1, count + 1))
-    example.require(made == expected, f"n1 forwarded the attempts {made} of request {number} instead of {expected}.")
+    if made != expected:
+        wrong = [sent for position, sent in enumerate(attempts, start=1) if sent.message.attempt != position]
+        rejected = wrong[:1] or example.sent(Failed, receiver=f"c{number}")[:1]
+        message = f"n1 forwarded the attempts {made} of request {number} instead of {expected}."
+        example.fail(message, about=rejected or _handlers(example, number))
     return attempts
+
+
+def _scheduling_of(example: Example, retry: Sent[Forward]) -> Event | None:
+    """Return the setting of the timer that sent a retry, which is where its wait was chosen."""
+    events: dict[str | None, Event] = {event.id: event for event in example.world.trace}
+    trigger = events.get(retry.event.cause) if retry.event else None
+    return events.get(trigger.cause) if trigger and trigger.kind == "fire" and trigger.type != "Expire" else trigger
 
 
 def _await_last_timeout(example: Example) -> None:
@@ -356,7 +423,10 @@ def gives_up(example: Example) -> None:
     _request(example, 1)
     _await_last_timeout(example)
     _expect_attempts(example, 1, MAX_ATTEMPTS)
-    example.require(len(_attempts(example, 1)) == MAX_ATTEMPTS, f"n1 made more than {MAX_ATTEMPTS} attempts.")
+    attempts = _attempts(example, 1)
+    for extra in attempts[MAX_ATTEMPTS:]:
+        message = f"n1 made {len(attempts)} attempts, although MAX_ATTEMPTS was {MAX_ATTEMPTS}."
+        example.fail(message, about=[extra, _scheduling_of(example, extra)])
     _expect_replies(example, 1, Failed())
 
 
@@ -376,12 +446,21 @@ def backs_off(example: Example) -> None:
         waits = [each[k].at - each[k - 1].at - TIMEOUT for each in attempts]
         example.note(f"After attempt {k}, the requests wait {join_names([f'{wait:.3f}' for wait in waits])} s.")
         limit = min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))
-        is_in_range = limit / 2 - EPSILON <= min(waits) and max(waits) <= limit + EPSILON
-        example.require(is_in_range, f"Each of these waits should have been between {limit / 2:g} and {limit:g} s.")
-        example.require(max(waits) - min(waits) > EPSILON, "These waits are all equal, but they should be random.")
-        at_an_end = sum(min(limit - wait, wait - limit / 2) < EPSILON for wait in waits)
-        message = f"{at_an_end} of these waits are exactly at an end of their range, but they should be spread over it."
-        example.require(at_an_end <= len(waits) / 2, message)
+        allowed = f"between {limit / 2:g} and {limit:g} s"
+        for wait, sent in zip(waits, attempts, strict=True):
+            if not limit / 2 - EPSILON <= wait <= limit + EPSILON:
+                message = f"After attempt {k}, n1 waited {wait:.3f} s. The wait should have been {allowed}."
+                example.fail(message, about=[_scheduling_of(example, sent[k]), sent[k]])
+        if max(waits) - min(waits) <= EPSILON:
+            message = f"The waits after attempt {k} were all equal to {waits[0]:.3f} s. They should have been random."
+            example.fail(message, about=_scheduling_of(example, attempts[-1][k]))
+        ends = [index for index, wait in enumerate(waits) if min(limit - wait, wait - limit / 2) < EPSILON]
+        if len(ends) > len(waits) / 2:
+            message = f"{len(ends)} of {len(waits)} waits were exactly at an end of their range."
+            example.fail(
+                f"{message} They should have been spread {allowed}.",
+                about=_scheduling_of(example, attempts[ends[0]][k]),
+            )
 
 
 @RETRYING_LADDER.step
@@ -399,10 +478,16 @@ def keeps_budget(example: Example) -> None:
         example.world.wait(TIMEOUT + BACKOFF + SLACK)
         example.note("All three attempts time out. MAX_TOKENS is 6, and RETRY_COST is 3.")
         retried = [retry for number in numbers for retry in _attempts(example, number)[1:]]
-        message = (
-            f"n1 retried {len(retried)} of them, but it should have had {tokens} tokens, enough for {tokens // 3}."
-        )
-        example.require(len(retried) == tokens // 3, message)
+        affordable = tokens // 3
+        message = f"n1 retried {len(retried)} of 3 requests. "
+        message += f"It should have had {tokens} tokens, enough for {affordable}."
+        for extra in retried[affordable:]:
+            example.fail(message, about=[_scheduling_of(example, extra), extra])
+        if len(retried) < affordable:
+            neglected = next(number for number in numbers if len(_attempts(example, number)) == 1)
+            example.fail(
+                message, about=[example.sent(Failed, receiver=f"c{neglected}")[:1], _handlers(example, neglected)]
+            )
         _expect_replies(example, numbers[-1], Failed())
         for retry in retried:
             _finish(example, retry)
@@ -412,31 +497,51 @@ def keeps_budget(example: Example) -> None:
 
 STICKY_LADDER = Ladder("Sticky", nodes=_nodes("Sticky", RESEEDS_HASH=True))
 KEYS = [f"page {number}" for number in range(40)]
+Owners = dict[str, Sent[Forward]]  # The attempt for each key, whose receiver owns that key.
 
 
-def _owners(example: Example, keys: list[str], first_id: int) -> dict[str, str]:
-    """Request each key, and return the backend to which it went."""
+def _owners(example: Example, keys: list[str], first_id: int) -> Owners:
+    """Request each key, and return where the balancer forwarded it."""
     began = example.mark()
     for number, key in enumerate(keys, start=first_id):
         example.world.client(f"c{number}").start(BALANCER, Request(number, key))
         example.world.wait(ROUND_TRIP / 5)  # The requests should arrive in this order.
-    owners = {each.message.key: each.receiver for each in example.sent(Forward, after=began)}
-    shares = [f"{list(owners.values()).count(backend)} to {backend}" for backend in BACKENDS]
-    example.note(f"Clients request {len(keys)} different keys, and n1 forwards {join_names(shares)}.")
+    owners = {attempt.message.key: attempt for attempt in example.sent(Forward, after=began)}
+    example.note(f"Clients request {len(keys)} different keys, and n1 forwards {_shares(owners)}.")
     if owners.keys() != set(keys) and (failures := example.sent(Failed, after=began)):
         example.note(f"n1 replies {Failed()} to {counted(len(failures), 'request')}.")
-        for number, key in enumerate(keys, start=first_id):
-            if failures[0].receiver == f"c{number}":  # The card shows the code that handled the last line.
-                example.note(f"n1: {Request(number, key)} → {Failed()}")
-    example.require(owners.keys() == set(keys), "n1 should have forwarded every request.")
+    for number, key in enumerate(keys, start=first_id):
+        if key not in owners:
+            _fail_unforwarded(example, Forward(number, 1, key))
+    for key, attempt in owners.items():
+        example.require(key in keys, f"n1 forwarded the key {key!r}, which no client had requested.", about=attempt)
     return owners
 
 
-def _expect_same_owners(example: Example, before: dict[str, str], after: dict[str, str], dead: str = "") -> None:
-    for key, owner in before.items():
-        example.require(after[key] != dead, f"n1 sent {key!r} to {dead}, which was dead.")
-        message = f"The key {key!r} moved from {owner} to {after[key]}, although both were healthy all the time."
-        example.require(owner in (after[key], dead), message)
+def _shares(owners: Owners) -> str:
+    counts = Counter(attempt.receiver for attempt in owners.values())
+    return join_names(f"{count} to {backend}" for backend, count in (dict.fromkeys(BACKENDS, 0) | counts).items())
+
+
+def _spread_keys(example: Example, *, over_all: bool = False) -> Owners:
+    """Request the keys for the first time. They must go to several backends, or to all of them."""
+    _await_pongs(example)
+    owners = _owners(example, KEYS, first_id=100)
+    used = {attempt.receiver for attempt in owners.values()}
+    is_spread = used == set(BACKENDS) if over_all else len(used) > 1
+    if not is_spread:
+        message = f"Of {len(KEYS)} keys, n1 sent {_shares(owners)}. Each backend should have received some."
+        # No single Forward is wrong, so none is rejected.
+        example.fail(message, about=_handlers(example, owners[KEYS[-1]].message.id))
+    return owners
+
+
+def _expect_same_owners(example: Example, before: Owners, after: Owners, dead: str = "") -> None:
+    for key, earlier in before.items():
+        old, new = earlier.receiver, after[key].receiver
+        example.require(new != dead, f"n1 sent {key!r} to {dead}, which was dead.", about=after[key])
+        message = f"The key {key!r} moved from {old} to {new}, although both were healthy all the time."
+        example.require(old in (new, dead), message, about=[after[key], earlier])
 
 
 @STICKY_LADDER.step
@@ -445,9 +550,7 @@ def hashes_keys(example: Example) -> None:
 
     Use `stable_hash` to choose a backend from the key, so that different keys are spread over all healthy backends.
     """
-    _await_pongs(example)
-    owners = _owners(example, KEYS, first_id=100)
-    example.require(set(owners.values()) == set(BACKENDS), "Each backend should have received some of the keys.")
+    owners = _spread_keys(example, over_all=True)
     _expect_same_owners(example, owners, _owners(example, KEYS[::-1], first_id=200))
 
 
@@ -458,9 +561,7 @@ def moves_few_keys(example: Example) -> None:
     Use rendezvous hashing or a hash ring from the primer, so that the choice does not depend on how many backends are
     healthy.
     """
-    _await_pongs(example)
-    owners = _owners(example, KEYS, first_id=100)
-    example.require(len(set(owners.values())) > 1, "The keys should have been spread over the backends.")
+    owners = _spread_keys(example)
     _await_death(example, "n3")
     _expect_same_owners(example, owners, _owners(example, KEYS, first_id=200), dead="n3")
 
@@ -472,9 +573,7 @@ def survives_restart(example: Example) -> None:
     Let the choice depend only on the key and the backends' names, and not on their order or on random numbers. Use
     `stable_hash` throughout, because Python's `hash` of a string differs in every process.
     """
-    _await_pongs(example)
-    owners = _owners(example, KEYS, first_id=100)
-    example.require(len(set(owners.values())) > 1, "The keys should have been spread over the backends.")
+    owners = _spread_keys(example)
     example.restart(BALANCER)
     example.note("As in a new process, Python's hash() now returns different values.")
     _await_pongs(example)

@@ -32,6 +32,7 @@ from ds101.labs.lab04.stages import (
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
 from ds101.labs.stages.handler_runs import handler_runs
+from ds101.text import counted, join_names
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
 
@@ -103,13 +104,16 @@ def round_robin(run: Run) -> CheckResult:
     for (_, healthy), group in groupby(monitor.choices, lambda choice: (choice.epoch, list(choice.healthy))):
         choices = list(group)
         for index, choice in enumerate(choices):
-            window = [other.backend for other in choices[max(0, index + 1 - len(healthy)) : index + 1]]
+            recent = choices[max(0, index + 1 - len(healthy)) : index + 1]
+            window = [other.backend for other in recent]
             if window.count(choice.backend) > 1 and set(window) <= set(healthy):
                 return broken_at(
                     choice.at,
-                    f"the healthy backends were {', '.join(healthy)}, but the last "
-                    f"{len(window)} requests went to {', '.join(window)}.",
+                    f"the last {len(window)} requests had gone to {', '.join(window)}, "
+                    f"but {join_names(healthy)} were answering pings and should have taken turns.",
                     TAKE_TURNS,
+                    choice.send,
+                    recent[window.index(choice.backend)].send,
                 )
     return verdict(monitor, RuleGroup.AVAILABILITY)
 
@@ -136,10 +140,11 @@ def busier_choice(monitor: Monitor) -> CheckResult | None:
             if load < choice.load:
                 return broken_at(
                     choice.at,
-                    f"n1 forwarded request {choice.id} to {choice.backend}, whose load was "
-                    f"{choice.load}, although {other} was healthy and had a load of {load}. "
+                    f"n1 forwarded request {choice.id} to {choice.backend}, which had "
+                    f"{counted(choice.load, 'outstanding attempt')}, although {other} was healthy and had {load}.\n"
                     "The choice must count only outstanding attempts, and compare all healthy backends.",
                     LOWEST_LOAD,
+                    choice.send,
                 )
     return None
 
@@ -176,7 +181,10 @@ def tail_latency(run: Run) -> CheckResult:
     served = [call for call in run.history if isinstance(call.reply, Response)]
     fast = sum(call.ended is not None and call.ended - call.began <= MAX_LATENCY for call in served)
     if 100 * fast < PERCENTILE * len(run.history):
-        return broken(f"Only {fast} of {len(run.history)} requests got a Response within 100 ms.", rule=FAST_RESPONSES)
+        return broken(
+            f"Only {fast} of {len(run.history)} requests got a Response within 100 ms, but {PERCENTILE}% should have.",
+            rule=FAST_RESPONSES,
+        )
     return verdict(run.analysis(Monitor), RuleGroup.REPLY)  # A Response counts only if a backend produced it.
 
 
@@ -238,7 +246,8 @@ def backoff(run: Run) -> CheckResult:
         return monitor.violations.get(RuleGroup.BACKOFF, inconclusive(NO_RETRY))
     groups = {f"waits after attempt {attempt}": shares for attempt, shares in monitor.backoffs.items()}
     groups["waits"] = [share for shares in groups.values() for share in shares]
-    for name, shares in groups.items():
+    timeouts = list(monitor.timeouts.values())  # No single wait is wrong, so a failure shows where one was chosen.
+    for (name, shares), timeout in zip(groups.items(), [*timeouts, timeouts[-1]], strict=True):
         is_narrow = any(len(shares) >= count and max(shares) - min(shares) < spread for count, spread in MIN_SPREADS)
         misses_an_end = len(shares) >= MANY_BACKOFFS and (min(shares) > LOW or max(shares) < HIGH)
         if is_narrow or misses_an_end:
@@ -246,18 +255,20 @@ def backoff(run: Run) -> CheckResult:
                 f"All {len(shares)} {name} were between {min(shares):.0%} and "
                 f"{max(shares):.0%} of their limit, but they must be spread from 50% to 100%.",
                 rule=UNIFORM_JITTER,
+                about=timeout,
             )
-    failure = None if "margin" in run.settings else _not_uniform(groups["waits"], monitor.repeats)
+    failure = None if "margin" in run.settings else _not_uniform(groups["waits"], monitor.repeats, timeouts[-1])
     return verdict(monitor, RuleGroup.BACKOFF) if failure is None else failure
 
 
-def _not_uniform(shares: list[float], repeats: list[bool]) -> CheckResult | None:
+def _not_uniform(shares: list[float], repeats: list[bool], timeout: Event) -> CheckResult | None:
     """Return a failure if many waits are clearly not independent and uniform. Real timers are too late for this."""
     if len(repeats) >= MANY_BACKOFFS and sum(repeats) > len(repeats) / 2:
         return broken(
             f"{sum(repeats)} of {len(repeats)} waits were the same share of their limit as the request's previous "
             "wait, but each wait needs its own random draw.",
             rule=INDEPENDENT_JITTER,
+            about=timeout,
         )
     for bound in (0.55, 0.625, 0.75, 0.875, 0.95):
         below = sum(share < bound for share in shares) / len(shares)
@@ -267,6 +278,7 @@ def _not_uniform(shares: list[float], repeats: list[bool]) -> CheckResult | None
                 f"Of {len(shares)} waits, {below:.0%} were below {bound:.1%} of their limit. With uniform draws, about "
                 f"{expected:.0%} would be.",
                 rule=UNIFORM_JITTER,
+                about=timeout,
             )
     return None
 
@@ -337,6 +349,8 @@ def minimal_disruption(run: Run) -> CheckResult:
                     f"the key {choice.key!r} went to {choice.backend} while {other} was healthy. But at "
                     f"{earlier.at:.3f} s, it went to {other} while {choice.backend} was healthy.",
                     STABLE_CHOICE,
+                    choice.send,
+                    earlier.send,
                 )
             preferred[choice.key, choice.backend, other] = choice
     return verdict(monitor)
@@ -364,15 +378,17 @@ def balance(run: Run) -> CheckResult:
         for backend in healthy:
             if not MIN_SHARE <= counts[backend] * len(healthy) / KEY_COUNT <= MAX_SHARE:
                 return broken(
-                    f"With {len(healthy)} healthy backends, {backend} got {counts[backend]} of {KEY_COUNT} keys.",
+                    f"With {len(healthy)} healthy backends, {backend} got {counts[backend]} of {KEY_COUNT} keys. "
+                    f"Its fair share is {KEY_COUNT // len(healthy)}.",
                     rule=FAIR_SHARE,
                 )
     owners = {choice.key: choice.backend for choice in before}
-    moved = [choice.backend for choice in after if choice.backend != owners.get(choice.key)]
-    if needless := sum(backend in before[0].healthy for backend in moved):
+    moved = [choice for choice in after if choice.backend != owners.get(choice.key)]
+    if needless := [choice for choice in moved if choice.backend in before[0].healthy]:
         return broken(
-            f"When a backend joined, {len(moved)} of {KEY_COUNT} keys moved, {needless} of them to old backends.",
+            f"When a backend joined, {len(moved)} of {KEY_COUNT} keys moved, {len(needless)} of them to old backends.",
             rule=FEW_KEYS_MOVE,
+            about=needless[0].send,
         )
     return holds() if before[0].healthy else inconclusive("No backend was healthy.")
 

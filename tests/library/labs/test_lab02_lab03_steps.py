@@ -15,10 +15,10 @@ LAB02_BUGS = [
     ("reports_done", "self.number = 0", "self.number = -1", "should have been positive"),
     ("reports_done", "self.number = 0", "self.number = -2", "with number=-1"),
     ("reports_unknown", "= False, self.incarnation", "= self.gives_up, self.incarnation", "already given up"),
-    ("learns_incarnation", "self.number, self.meant_for))", "self.number))", "Cancel should have had incarnation=1"),
+    ("learns_incarnation", "self.number, self.meant_for))", "self.number))", "operation had incarnation=1"),
     ("learns_incarnation", "self.meant_for = refused.incarnation", "refused.number = 1", "Create a new"),
-    ("ignores_delayed_refusal", "<= self.meant_for", "< self.meant_for", "should have been Done"),
-    ("ignores_delayed_refusal", "max(self.incarnation, refused", "(refused", "should have been Done"),
+    ("ignores_delayed_refusal", "<= self.meant_for", "< self.meant_for", "should have sent Done"),
+    ("ignores_delayed_refusal", "max(self.incarnation, refused", "(refused", "should have sent Done"),
 ]
 LAB03_BUGS = [
     ("sends_heartbeats", "timer, after=self.PERIOD", "timer, after=1", "PERIOD was 0.5 s"),
@@ -27,9 +27,9 @@ LAB03_BUGS = [
     ("asks_helpers", "min(self.HELPERS, len(others))", "self.HELPERS", "ValueError"),
     ("counts_relayed_ack", "elif ack.number", "elif sender == self.target and ack.number", "should have trusted"),
     ("counts_relayed_ack", "elif ack.number", "if ack.number", "should have suspected"),
-    ("keeps_newer_entry", "ping.number, self.outgoing_news()", "ping.number, ping.news", "This Ack"),
-    ("keeps_newer_entry", "request.number, self.outgoing_news()", "request.number, {}", "This Ping"),
-    ("keeps_newer_entry", "max(self.table[node], entry)", "entry", "the entry (0, True) for n3"),
+    ("keeps_newer_entry", "ping.number, self.outgoing_news()", "ping.number, ping.news", "Ack with outdated news"),
+    ("keeps_newer_entry", "request.number, self.outgoing_news()", "request.number, {}", "Ping with news={}"),
+    ("keeps_newer_entry", "max(self.table[node], entry)", "entry", "for n3. It should have had (0, True)"),
     ("spreads_failed_probe", CONCLUSION, f"{CONCLUSION}\n        else: self.trust(target)", "no refutation"),
 ]
 

@@ -132,7 +132,7 @@ COMMON_BUGS = {
         ("Balancer", "attempt zero", "Forward a request", "with attempt=0"),
         ("Balancer", "pings only the living", "Use a backend again", "no Ping to n3"),
         ("Balancer", "removes while looping", "Notice when many", "which was dead"),
-        ("LeastLoaded", "counts late results", "Lower the load only once", "although the loads were"),
+        ("LeastLoaded", "counts late results", "Lower the load only once", "although the outstanding attempts were"),
         ("Sticky", "built-in hash", "Keep the keys in place", "moved from"),
     ],
 )

@@ -60,7 +60,7 @@ def frame_format(worker: IsolatedWorker, text: Text) -> CheckResult:
     if next_step := unwritten(outcome):
         return to_do(next_step)
     if raised(outcome, FrameTooLarge):
-        headline = f"A message of {counted(len(expected) - 4, 'byte')} is not too large, because LIMIT is {LIMIT:,}."
+        headline = f"encode raised FrameTooLarge for {counted(len(expected) - 4, 'byte')}, but LIMIT allows {LIMIT:,}."
         return broken(headline, [f"{call}  {format_outcome(outcome)}"], rule=ACCEPTS_LIMIT)
     steps = [call, f"should return  {format_bytes(expected)}", format_outcome(outcome)]
     if not isinstance(outcome, Returned):
@@ -112,7 +112,8 @@ def _describe_difference(actual: bytes, expected: bytes) -> tuple[Requirement, s
     if len(actual) < 4:
         return HEADER_HOLDS_LENGTH, f"The frame has {counted(len(actual), 'byte')}, but its header alone needs 4."
     if actual[4:] != expected[4:]:
-        return PAYLOAD_IS_UTF8, "The bytes after the 4-byte header are not the message in UTF-8."
+        payload, correct = (format_bytes(data[4:]) or "empty" for data in (actual, expected))
+        return PAYLOAD_IS_UTF8, f"The payload after the 4-byte header is {payload}. In UTF-8, the message is {correct}."
     announced = counted(int.from_bytes(actual[:4], "big"), "byte")
     return (
         HEADER_HOLDS_LENGTH,

@@ -172,12 +172,12 @@ def _describe_mismatch(outcome: Outcome, expected: list[str], piece: str) -> str
     if isinstance(outcome, Raised):
         return f"{piece.capitalize()} is valid, but feed {briefly(outcome)}."
     if not isinstance(outcome, Returned) or not isinstance(outcome.value, list):
-        return f"feed must return a list of messages, but it {format_outcome(outcome)}."
+        return f"feed {format_outcome(outcome)}, but it must return a list of messages."
     if missing := [message for message in expected if message not in outcome.value]:
         return f"{format_value(missing[0])} is complete with {piece}, and feed did not return it."
     if len(outcome.value) < len(expected):
         return f"{len(expected)} messages are complete with {piece}, and feed returned {len(outcome.value)}."
-    return f"For {piece}, feed returned {format_value(outcome.value)}, which is not what was sent."
+    return f"For {piece}, feed returned {format_value(outcome.value)} instead of {format_value(expected)}."
 
 
 def _drawing(stream: Stream) -> Any:

@@ -153,7 +153,7 @@ def complete_reply(client: Client, case: Conversation) -> CheckResult:
         if actual != correct:
             headline = f"The peer replied {format_value(correct)}, but exchange returned {format_value(actual)}."
             return broken_unless_busy(headline, steps, rule)
-    failure = broken_unless_busy(f"exchange should return the peer's reply, but it {briefly(outcome)}.", steps, rule)
+    failure = broken_unless_busy(f"exchange {briefly(outcome)}, but it should return the peer's reply.", steps, rule)
     return with_exception(failure, outcome)
 
 
@@ -242,7 +242,7 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
     if outcome == Returned(REPLY) if case.size == len(reply) else raised(outcome, Truncated) or is_reset_error:
         return holds(steps=steps)
     rule = RETURNS_REPLY if case.size == len(reply) else DETECTS_DISCONNECT
-    failure = broken_unless_busy(f"exchange should {expectation}, but it {briefly(outcome)}.", steps, rule)
+    failure = broken_unless_busy(f"exchange {briefly(outcome)}, but it should {expectation}.", steps, rule)
     return with_exception(failure, outcome)
 
 
@@ -353,7 +353,7 @@ def _check_expiry(client: Client, kind: str, timeout: float) -> CheckResult:
         return broken_unless_busy(f"{premise} {briefly(outcome)}.", steps, ENDS_IN_TIME)
     if not raised(outcome, TimeoutError):
         failure = broken(
-            f"exchange should raise TimeoutError, but it {briefly(outcome)}.", steps, rule=RAISES_TIMEOUT_ERROR
+            f"exchange {briefly(outcome)}, but it should raise TimeoutError.", steps, rule=RAISES_TIMEOUT_ERROR
         )
         return with_exception(failure, outcome)
     if end - begin < 0.9 * timeout:

@@ -7,6 +7,7 @@ from functools import wraps
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.explorer import View
+from ds101.history import Operation
 from ds101.labs.lab02.analysis import requirements
 from ds101.labs.lab02.analysis.client_model import ClientModel
 from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_message
@@ -58,6 +59,7 @@ def _check_numbers(findings: Findings) -> None:
                 RuleGroup.AT_MOST_ONCE,
                 requirements.POSITIVE_NUMBER,
                 f"{event.src} sent {format_message(event)}, but its sequence number should have been positive.",
+                about=[event],
             )
 
 
@@ -116,15 +118,17 @@ def measurements(trace: Trace) -> Trace:
 
 
 # The invariants for the model checker, whose states have no trace. In its workloads, each card has one operation.
+# Each violation lists the calls that it is about. Without any, it is about the counterexample's last event.
 
 
-def _invariant(violations: Callable[[View], Iterator[tuple[Requirement, str]]]) -> Callable[[View], CheckResult]:
+def _invariant(
+    violations: Callable[[View], Iterator[tuple[Requirement, str, list[Operation]]]],
+) -> Callable[[View], CheckResult]:
     @wraps(violations)
     def check(view: View) -> CheckResult:
-        rule, problem = next(violations(view), (None, ""))
-        return (
-            broken(problem, rule=rule) if rule else inconclusive("Two operations are too few to confirm the property.")
-        )
+        for rule, problem, calls in violations(view):
+            return broken(problem, rule=rule, about=calls)
+        return inconclusive("Two operations are too few to confirm the property.")
 
     return check
 
@@ -138,15 +142,15 @@ def _is_charged(view: View, card: str) -> bool:
 
 
 @_invariant
-def charged_once(view: View) -> Iterator[tuple[Requirement, str]]:
+def charged_once(view: View) -> Iterator[tuple[Requirement, str, list[Operation]]]:
     """No card has more than one charge."""
     for card, total in _totals(view):
         if total > 1:
-            yield requirements.EXECUTED_ONCE, f"Card {card} was charged {total} times for one operation."
+            yield requirements.EXECUTED_ONCE, f"Card {card} was charged {total} times for one operation.", []
 
 
 @_invariant
-def cancellation_is_final(view: View) -> Iterator[tuple[Requirement, str]]:
+def cancellation_is_final(view: View) -> Iterator[tuple[Requirement, str, list[Operation]]]:
     """The card of a canceled operation has no charge."""
     cancelled = {sent.body.number for sent in view.sent(Cancelled)}
     for request in (sent.body for sent in view.sent(Request)):
@@ -154,36 +158,43 @@ def cancellation_is_final(view: View) -> Iterator[tuple[Requirement, str]]:
             yield (
                 requirements.CANCELLED_HAS_NO_EFFECT,
                 f"The server answered Cancelled for operation {request.number}, but it charged card {request.card}.",
+                [],
             )
 
 
 @_invariant
-def failure_is_final(view: View) -> Iterator[tuple[Requirement, str]]:
+def failure_is_final(view: View) -> Iterator[tuple[Requirement, str, list[Operation]]]:
     """The card of a failed call has no charge."""
     for call in view.history:
         if isinstance(call.reply, Failed) and _is_charged(view, call.request.card):
+            numbers = {sent.body.number for sent in view.sent(Request) if sent.body.card == call.request.card}
+            is_justified = any(sent.body.number in numbers for sent in view.sent(Cancelled))
             yield (
                 requirements.FAILED_HAS_NO_EFFECT,
                 f"{call.client} received Failed, but card {call.request.card} was charged.",
+                [] if is_justified else [call],
             )
 
 
 @_invariant
-def charge_is_durable(view: View) -> Iterator[tuple[Requirement, str]]:
+def charge_is_durable(view: View) -> Iterator[tuple[Requirement, str, list[Operation]]]:
     """A read shows every charge that was confirmed before it."""
-    confirmed = set()
+    confirmed: dict[str, Operation] = {}
     for call in view.history:
         if isinstance(call.request, Request | Charge) and isinstance(call.reply, Reply | Done):
-            confirmed.add(call.request.card)
+            confirmed.setdefault(call.request.card, call)
         elif isinstance(call.reply, Charges) and call.request.card in confirmed and call.reply.charges < 1:
+            charge = confirmed[call.request.card]
             yield (
                 requirements.CHARGES_KEPT,
                 f"The charge to card {call.request.card} was confirmed, but a later Read returned {call.reply!r}.",
+                # The Read is right if the server has never reported that charge.
+                [call, charge] if _is_charged(view, call.request.card) else [charge, call],
             )
 
 
 @_invariant
-def done_matches_reply(view: View) -> Iterator[tuple[Requirement, str]]:
+def done_matches_reply(view: View) -> Iterator[tuple[Requirement, str, list[Operation]]]:
     """Done repeats a reply for the passenger's own card."""
     replies = {(sent.body.card, sent.body.charges) for sent in view.sent(Reply)}
     for call in view.history:
@@ -192,6 +203,7 @@ def done_matches_reply(view: View) -> Iterator[tuple[Requirement, str]]:
             yield (
                 requirements.DONE_REPEATS_REPLY,
                 f"{call.client} received {done!r} for card {call.request.card}, which matches no Reply for that card.",
+                [call],
             )
 
 

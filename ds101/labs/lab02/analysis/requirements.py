@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import cached_property
@@ -205,9 +206,17 @@ class Findings:
     violations: Violations[RuleGroup] = field(default_factory=Violations)
     exercised: set[RuleGroup] = field(default_factory=set)
 
-    def report(self, rule: RuleGroup, requirement: Requirement, description: str, span: Span | None = None) -> None:
+    def report(
+        self,
+        rule: RuleGroup,
+        requirement: Requirement,
+        description: str,
+        span: Span | None = None,
+        *,
+        about: Iterable[Event | None],
+    ) -> None:
         """Record a violation, unless the rule already has one. `span` limits the part of the run that is shown."""
-        self.violations.setdefault(rule, broken(description, evidence=span, rule=requirement))
+        self.violations.setdefault(rule, broken(description, evidence=span, rule=requirement, about=about))
 
     @cached_property
     def faults(self) -> FaultTimeline:

@@ -10,7 +10,9 @@ from itertools import pairwise
 from ds101.checks.result import CheckResult, Requirement
 from ds101.event import Event
 from ds101.labs.lab03.analysis import requirements
+from ds101.labs.lab03.analysis.handlers import last_ack, last_round, last_timer
 from ds101.labs.lab03.analysis.timeline import NEWS_RULE, PROBE_TYPES, STARTS, Timeline, news_of, verdict_of
+from ds101.text import counted
 from ds101.units import Seconds
 
 # A reference model of the four steps of a probe. It compares each message and verdict with the events before it.
@@ -43,6 +45,16 @@ class Life:
     start: Event
     probes: list[Probe] = field(default_factory=list)
     changes: list[tuple[Event, list[Probe]]] = field(default_factory=list)  # Each with the two latest probes.
+
+
+def describe_reaction(send: Event | None, kind: str, receiver: str, origin: str, number: int) -> str:
+    """Say how a `Ping` or an `Ack` differs from the expected one, in a phrase that follows the name of its sender."""
+    if send is None:
+        return f"sent {receiver} no {kind} with origin {origin} and number {number}"
+    for name, expected in (("origin", origin), ("number", number)):
+        if send.body.get(name) != expected:
+            return f"sent its {kind} with {name}={send.body.get(name)!r} instead of {expected!r}"
+    return f"sent its {kind} to {send.dst} instead of {receiver}"
 
 
 class ProbeModel:
@@ -81,8 +93,8 @@ class ProbeModel:
         elif probe and step == ("deliver", "Ack") and is_current and probe.answered_at is None:
             probe.answered_at, probe.is_unclear = event.at, is_late or self._began[event.id] < probe.ping.at
 
-    def _failure(self, rule: Requirement, text: str, at: Seconds) -> CheckResult:
-        return self._line.failure(rule, text, at - 1.2 * self._line.period, at)
+    def _failure(self, rule: Requirement, text: str, at: Seconds, *about: Event | None) -> CheckResult:
+        return self._line.failure(rule, text, at - 1.2 * self._line.period, at, *about)
 
     def _undisturbed(self) -> Iterator[Probe]:
         """Yield the probes that have a clear outcome and whose origin was running for the whole round."""
@@ -95,7 +107,7 @@ class ProbeModel:
         if self._line.is_real:  # Timers are not punctual on a busy machine.
             return
         line = self._line
-        starts: dict[str, list[Seconds]] = defaultdict(list)
+        starts: dict[str, list[Event]] = defaultdict(list)
         for life in self._lives:
             numbers = set()
             for probe in life.probes:
@@ -104,24 +116,28 @@ class ProbeModel:
                         requirements.NEW_NUMBER,
                         f"{probe} reused the number {number}, so an old Ack could match.",
                         probe.ping.at,
+                        probe.ping,
                     )
                 numbers.add(number)
-                starts[life.start.node].append(probe.ping.at)
+                starts[life.start.node].append(probe.ping)
         for node, span in [(name, span) for name in line.nodes for span in line.up[name]]:
-            inside = [at for at in starts[node] if span.begin < at < span.end]
-            for before, after in pairwise([span.begin, *inside, span.end]):
+            inside = [ping for ping in starts[node] if span.begin < ping.at < span.end]
+            for before, after in pairwise([span.begin, *(ping.at for ping in inside), span.end]):
                 if after > (deadline := before + line.period + self._slack):
                     yield self._failure(
                         requirements.ONE_PROBE_PER_ROUND,
                         f"After {before:.2f} s, {node} began no probe for over a round.",
                         deadline,
+                        last_round(line.run.trace, node, deadline),
                     )
-            for before, after in pairwise(inside):
-                if after < before + line.period - self._slack:
+            for first, second in pairwise(inside):
+                if second.at < first.at + line.period - self._slack:
                     yield self._failure(
                         requirements.ONE_PROBE_PER_ROUND,
-                        f"{node} began probes at {before:.3f} s and {after:.3f} s, in one round.",
-                        after,
+                        f"{node} began probes at {first.at:.3f} s and {second.at:.3f} s, in one round.",
+                        second.at,
+                        second,
+                        first,
                     )
 
     def missing_help(self) -> Iterator[CheckResult]:
@@ -133,17 +149,25 @@ class ProbeModel:
             fields = {"target": probe.ping.dst, "number": probe.ping.body["number"]}
             for request in probe.requests:
                 if request.dst in (probe.ping.src, probe.ping.dst) or dict(request.body) != fields:
+                    wrong = (
+                        f"with {name}={request.body.get(name)!r} instead of {value!r}"
+                        for name, value in fields.items()
+                        if request.body.get(name) != value
+                    )
+                    problem = next(wrong, f"to {request.dst}, but a helper must be a third node")
                     yield self._failure(
                         requirements.VALID_REQUEST,
-                        f"{probe} had a PingRequest with a wrong helper, target or number.",
+                        f"{probe} sent a PingRequest {problem}.",
                         request.at,
+                        request,
+                        probe.ping,
                     )
             helpers = {request.dst for request in probe.requests if abs(request.at - due) <= self._slack}
             if len(helpers) < needed and (probe.answered_at is None or probe.answered_at > due + self._slack):
-                text = (
-                    f"{probe} had no Ack after PERIOD / 3, but asked {len(helpers)} helpers then instead of {needed}."
-                )
-                yield self._failure(requirements.ENOUGH_HELPERS, text, probe.ping.at + line.period)
+                asked = counted(len(helpers), "helper")
+                text = f"{probe} had no Ack after PERIOD / 3, but asked {asked} then instead of {needed}."
+                timer = last_timer(line.run.trace, probe.ping.src, due + self._slack)
+                yield self._failure(requirements.ENOUGH_HELPERS, text, probe.ping.at + line.period, timer, probe.ping)
 
     def needless_help(self) -> Iterator[CheckResult]:
         """A probe that has been answered needs no helpers."""
@@ -154,6 +178,8 @@ class ProbeModel:
                         requirements.NO_NEEDLESS_HELP,
                         f"{probe} already had an Ack when it sent a PingRequest.",
                         request.at,
+                        request,
+                        last_ack(self._line.run.trace, request.src, probe.ping.at, probe.answered_at),
                     )
 
     def replies(self) -> Iterator[CheckResult]:
@@ -180,17 +206,17 @@ class ProbeModel:
                 expected = ("Ack", origin, origin, number)
                 is_required = (cause.src, origin, number) in relayed[node]
                 relayed[node].discard((cause.src, origin, number))
-            sent = [(e.type, e.dst, e.body.get("origin"), e.body.get("number")) for e in effects if e.kind == "send"]
+            sends = [event for event in effects if event.kind == "send"]
+            sent = [(send.type, send.dst, send.body.get("origin"), send.body.get("number")) for send in sends]
             if expected and is_required and expected not in sent:
-                text = f"At {cause.at:.2f} s, {node} received {cause.src}'s {received}, but sent {expected[1]} no "
-                yield self._failure(
-                    DUTY_ON_RECEIVING[received],
-                    f"{text}{expected[0]} with origin {origin} and number {number}.",
-                    cause.at,
-                )
-            for message in (message for message in sent if message[0] == "Ack" and message != expected):
-                text = f"At {cause.at:.2f} s, {node} sent {message[1]} an Ack that was not an answer or a relayed Ack."
-                yield self._failure(requirements.NO_OTHER_ACK, text, cause.at)
+                wrong = next((send for send in sends if send.type == expected[0]), None)
+                problem = describe_reaction(wrong, *expected)
+                text = f"At {cause.at:.2f} s, {node} received {cause.src}'s {received}, but {problem}."
+                yield self._failure(DUTY_ON_RECEIVING[received], text, cause.at, wrong or cause)
+            for send, message in zip(sends, sent, strict=True):
+                if send.type == "Ack" and message != expected:
+                    text = f"At {send.at:.2f} s, {node} sent {send.dst} an Ack that was not an answer or a relayed Ack."
+                    yield self._failure(requirements.NO_OTHER_ACK, text, cause.at, send)
 
     def conclusions(self, *, answered: bool) -> Iterator[CheckResult]:
         """The probes with this outcome set the verdict when their round ends."""
@@ -199,8 +225,10 @@ class ProbeModel:
             end = probe.ping.at + self._line.period
             window = end - self._slack, end + self._slack
             if self._line.first(probe.ping.src, probe.ping.dst, not answered, *window) is None:
-                outcome = "an Ack, but the target was suspected" if answered else "no Ack, but the target was trusted"
-                yield self._failure(rule, f"{probe} got {outcome} when the round ended.", window[1])
+                ack, verdict = ("an Ack", "suspected") if answered else ("no matching Ack", "trusted")
+                text = f"{probe} got {ack}, but the target was {verdict} when the round ended."
+                about = self._line.conclusion(probe.ping.src, probe.ping.dst, window[1])
+                yield self._failure(rule, text, window[1], *about)
 
     def baseless_verdicts(self, *, suspected: bool) -> Iterator[CheckResult]:
         """Only the outcome of a probe, or news, changes a verdict to this one."""
@@ -223,7 +251,7 @@ class ProbeModel:
             if not is_excused and not any(probe.ping.dst == peer and justifies(probe, event.at) for probe in probes):
                 verb, reason = ("suspected", "ended without") if suspected else ("trusted", "received")
                 text = f"At {event.at:.2f} s, {event.node} {verb} {peer}, but no probe of it had just {reason} its Ack."
-                yield self._failure(rule, text, event.at)
+                yield self._failure(rule, text, event.at, event)
 
 
 # A reference model of the membership tables, which is compared with each node's news and verdicts.
@@ -275,22 +303,24 @@ def _own_tables(cause: Event, effects: list[Event]) -> Iterator[Event]:
             yield event
 
 
-def _failure(rule: Requirement, line: Timeline, send: Event, subject: str, problem: str) -> CheckResult:
+def _failure(rule: Requirement, line: Timeline, send: Event, subject: str, problem: str, source: Event) -> CheckResult:
     is_missing = subject not in send.body["news"]
-    entry, note = ("no entry", f" {WHOLE_TABLE}") if is_missing else (f"the entry {_entry(send, subject)}", "")
+    entry, note = ("no entry", f"\n{WHOLE_TABLE}") if is_missing else (f"the entry {_entry(send, subject)}", "")
     text = f"At {send.at:.2f} s, {send.src}'s {send.type} had {entry} for {subject}"
-    return line.failure(rule, f"{text}, {problem}.{note}", send.at - 1.5 * line.period, send.at)
+    return line.failure(rule, f"{text}, {problem}.{note}", send.at - 1.5 * line.period, send.at, send, source)
 
 
 def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
     """Yield a failure for each entry and verdict that does not follow from a node's news and its own suspicions."""
     tables: dict[str, dict[str, Entry]] = {}
     verdicts: dict[str, dict[str, bool]] = {}
+    sources: dict[tuple[str, str], Event] = {}  # The event that last changed a node's entry for a peer.
     for cause, *effects in line.handlers:
         node, has_news = cause.node, cause.kind == "deliver" and news_of(cause) is not None
         if cause.kind in STARTS:
             tables[node] = {peer: INITIAL for peer in line.nodes if peer != node}
             verdicts[node] = dict.fromkeys(tables[node], False)
+            sources |= {(node, peer): cause for peer in tables[node]}
         before = tables[node]
         after = tables[node] = (
             {p: max(old, _entry(cause, p)) for p, old in before.items()} if has_news else dict(before)
@@ -299,35 +329,42 @@ def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
             verdicts[node][peer] = suspected
             if suspected and not has_news and peer in after:
                 after[peer] = (after[peer][0], True)
+        if after != before:
+            sources |= {(node, peer): cause for peer in after if after[peer] != before[peer]}
         for send in _own_tables(cause, effects):
             for peer, entry in after.items():
                 # A handler may send before it changes its table.
                 if _has_entry(send, peer) and _entry(send, peer) not in (entry, before[peer]):
-                    yield _failure(NEWEST_ENTRY, line, send, peer, f"but its news and verdicts so far give {entry}")
+                    problem = f"but its news and verdicts so far give {entry}"
+                    yield _failure(NEWEST_ENTRY, line, send, peer, problem, sources[node, peer])
         for peer, entry in after.items():
             if verdicts[node][peer] != entry[1]:
                 verb = "trusted" if entry[1] else "suspected"
-                text = f"At {cause.at:.2f} s, {node} {verb} {peer}, although its newest entry for {peer} was {entry}."
-                text += "" if has_news or cause.kind != "deliver" else f" {NEWS_RULE}"
-                yield line.failure(VERDICT_MATCHES_TABLE, text, cause.at - 1.5 * line.period, cause.at)
+                text = f"At {cause.at:.2f} s, {node} {verb} {peer}, but its news and verdicts so far give {entry}."
+                text += "" if has_news or cause.kind != "deliver" else f"\n{NEWS_RULE}"
+                yield line.failure(
+                    VERDICT_MATCHES_TABLE, text, cause.at - 1.5 * line.period, cause.at, cause, sources[node, peer]
+                )
 
 
 def wrong_own_entries(line: Timeline) -> Iterator[CheckResult]:
     """Yield a failure for each entry of a node about itself that is suspected, or older than one that it must beat."""
     floors: dict[str, Entry] = {}
+    sources: dict[str, Event] = {}  # The latest suspicion that each node has received about itself, or its start.
     for cause, *effects in line.handlers:
         node = cause.node
         if cause.kind in STARTS:
             floors[node] = INITIAL
+            sources[node] = cause
         for send in (send for send in _own_tables(cause, effects) if _has_entry(send, node)):
             entry, floor = _entry(send, node), floors[node]
             if entry[1]:
-                yield _failure(NO_SELF_SUSPICION, line, send, node, "so it suspected itself")
+                yield _failure(NO_SELF_SUSPICION, line, send, node, "so it suspected itself", sources[node])
             elif entry < floor:
                 rule = REFUTES if floor[1] else OWN_ENTRY_KEPT
-                yield _failure(
-                    rule, line, send, node, f"although it had already {'received' if floor[1] else 'sent'} {floor}"
-                )
+                problem = f"although it had already {'received' if floor[1] else 'sent'} {floor}"
+                yield _failure(rule, line, send, node, problem, sources[node])
             floors[node] = entry
         if cause.kind == "deliver" and (received := _entry(cause, node))[1]:
             floors[node] = max(floors[node], received)
+            sources[node] = cause

@@ -11,6 +11,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, Requirement, broken
 from ds101.event import Event
+from ds101.labs.lab03.analysis.handlers import last_ack, last_round
 from ds101.labs.lab03.given import SUSPECTS, TRUSTS
 from ds101.trace import Trace
 from ds101.trials import Run
@@ -141,6 +142,18 @@ class Timeline:
                 return max(at, begin)
         return None
 
+    def conclusion(self, node: str, peer: str, until: Seconds) -> list[Event | None]:
+        """Return the end of a node's last complete probe of a peer, and the last `Ack` during that probe."""
+        for ping in reversed(self.sends):
+            is_probe = (ping.type, ping.src, ping.dst) == ("Ping", node, peer) and ping.body.get("origin") == node
+            if is_probe and ping.at + self.period <= until:
+                end = min(until, ping.at + 1.25 * self.period)  # The timer may be late.
+                return [
+                    last_round(self.run.trace, node, end),
+                    last_ack(self.run.trace, node, ping.at, ping.at + self.period),
+                ]
+        return [last_round(self.run.trace, node, until)]
+
     def neglect(self, message: str, rounds: float) -> CheckResult | None:
         """Return a failure if a running node sends a peer no such message of its own for this many rounds."""
         rule = HEARTBEAT_EVERY_ROUND if message == "Heartbeat" else EVERY_PEER_PROBED
@@ -154,10 +167,13 @@ class Timeline:
                 for before, after in pairwise([span.begin, *inside, span.end]):
                     if after > (deadline := before + rounds * self.period + self.margin):
                         text = f"After {before:.2f} s, {node} sent {peer} no {message} for more than {rounds:g} rounds."
-                        return self.failure(rule, text, before, deadline)
+                        return self.failure(rule, text, before, deadline, last_round(self.run.trace, node, deadline))
         return None
 
-    def failure(self, rule: Requirement, headline: str, begin: Seconds, end: Seconds) -> CheckResult:
+    def failure(
+        self, rule: Requirement, headline: str, begin: Seconds, end: Seconds, *about: Event | None
+    ) -> CheckResult:
         """Return a violation of a rule that shows this interval and names the settings."""
         settings = ", ".join(f"{key} = {value:g}" for key, value in self.run.settings.items() if key.isupper())
-        return broken(f"{headline} ({settings})", evidence=Span(begin - self.margin, end + self.margin), rule=rule)
+        span = Span(begin - self.margin, end + self.margin)
+        return broken(f"{headline}\n({settings})", evidence=span, rule=rule, about=about)
