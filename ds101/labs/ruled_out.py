@@ -58,5 +58,5 @@ def attributed(result: CheckResult, run: Run, rules: Iterable[RuledOut]) -> Chec
     for rule in rules:
         with suppress(Exception):  # A solution can have any design, and only the explanation depends on this.
             if rule.explains(result) and (sighting := rule.find(run)):
-                return replace(result, headline=sighting.headline, evidence=sighting.span, rule=rule)
+                return replace(result, headline=sighting.headline, evidence=sighting.span, rule=rule, about=())
     return result

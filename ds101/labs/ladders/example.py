@@ -270,7 +270,11 @@ class Example:
         """Wait for the reply to a call that has been started, and end the step unless it is allowed. Return it."""
         reply = self.reply_to(call, timeout=timeout)
         if not any(_matches(reply, option) for option in allowed):
-            self.fail(mismatch(call.operation.node, reply, *allowed, to=call.operation.request))
+            from ds101.checks.wrong_reply import rejected_reply
+
+            send = rejected_reply(self.world.trace, call.operation)  # The request may have been forwarded.
+            sender = send.node if send else call.operation.node
+            self.fail(mismatch(sender, reply, *allowed, to=call.operation.request))
         return reply
 
     def call(self, node: str, request: Message, *, timeout: Seconds = CALL_TIMEOUT, client: str = "c1") -> Any:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import fields
+from itertools import chain
 
 from ds101.model.messages import Message
 from ds101.text import join_names, truncate
@@ -33,9 +34,12 @@ def mismatch(node: str, actual: Message | None, *allowed: Allowed, to: Message |
     request = "" if to is None else f" to the {type(to).__name__}"
     if actual is None:
         return f"{node} sent no reply{request}. {_expectation(allowed)}"
-    if len(allowed) == 1 and (names := _differing_fields(actual, allowed[0])):
+    differences = [_differing_fields(actual, option) for option in allowed]
+    if differences and all(differences):
+        names = list(dict.fromkeys(chain.from_iterable(differences)))
+        expected = ", or ".join(_values(option, names) for option in allowed)
         happened = f"{node} sent {type(actual).__name__} with {_values(actual, names)}"
-        return f"{happened}. It should have had {_values(allowed[0], names)}."
+        return f"{happened}. It should have had {expected}."
     occasion = f" in reply{request}" if request else ""
     return f"{node} sent {shown(actual)}{occasion}. {_expectation(allowed)}"
 
@@ -47,7 +51,7 @@ def _differing_fields(actual: Message, expected: Allowed) -> list[str]:
 
 
 def _values(message: object, names: Sequence[str]) -> str:
-    return join_names(f"{name}={shown(getattr(message, name))}" for name in names)
+    return join_names(f"{name}={shown(getattr(message, name, None))}" for name in names)
 
 
 def _expectation(allowed: Sequence[Allowed]) -> str:
