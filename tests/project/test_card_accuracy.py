@@ -1,0 +1,36 @@
+"""A small sample of the benchmark of cards, which notices when a card shows less of the faulty code."""
+
+import pytest
+
+from autograder.mutants import mutant_named
+from benchmarks import cards
+
+pytestmark = pytest.mark.extended
+
+
+def contains_fault(lab, name):
+    mutant = mutant_named(lab, name)
+    bug = cards.edited_bug(lab, name, mutant.original(), mutant.source())
+    return cards.measure_step(bug).contains_fault
+
+
+def test_the_ranking_lists_a_faulty_line_that_ran_in_another_event():
+    assert contains_fault("lab11", "fixed peer")
+
+
+@pytest.mark.parametrize(
+    ("lab", "name"),
+    [("lab02", "Failed without confirmation"), ("lab09", "single Ack"), ("lab12", "leads in the next term")],
+)
+def test_whole_functions_contain_a_faulty_line_that_the_ranking_misses(lab, name):
+    assert contains_fault(lab, name)
+
+
+def test_most_cards_of_learners_designs_contain_the_faulty_line():
+    bugs = [bug for bug in cards.learners_bugs() if bug.lab in ("lab02", "lab05", "lab10", "lab12")]
+    assert sum(cards.measure_step(bug).contains_fault for bug in bugs) >= 3
+
+
+def test_a_graded_card_contains_the_write_before_a_crash():
+    (bug,) = (bug for bug in cards.learners_bugs() if bug.name == "two_writes")
+    assert cards.measure_graded(bug).contains_fault
