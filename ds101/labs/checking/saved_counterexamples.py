@@ -22,13 +22,12 @@ import msgspec
 
 from ds101.errors import Mistake
 from ds101.labs.checks_version import is_built_in, last_stricter_version
+from ds101.labs.saved_files import FOLDER as FOLDER
+from ds101.labs.saved_files import IGNORE_SAVED as IGNORE_SAVED
+from ds101.labs.saved_files import MAX_FILE_SIZE, create_saved_file
 from ds101.labs.specification import Lab, Property
 
-FOLDER = ".ds101-counterexamples"
-# The notebook build and the tests set this environment variable, so that a check never depends on an earlier one.
-IGNORE_SAVED = "DS101_IGNORE_SAVED_COUNTEREXAMPLES"
 MAX_PER_PROPERTY = 3
-MAX_FILE_SIZE = 200_000  # bytes
 
 _in_memory: dict[Path, bytes] = {}  # The files that could not be written. They last as long as this process.
 
@@ -138,14 +137,6 @@ class SavedCounterexamples:
         if _in_memory.pop(path, None) is None and self._enabled:
             with suppress(OSError):
                 path.unlink()
-
-
-def create_saved_file(path: Path, content: bytes) -> None:
-    """Write a new file into the hidden folder, and make Git ignore that folder. This can raise `OSError`."""
-    path.parent.mkdir(exist_ok=True)
-    _create(path, content)
-    with suppress(OSError):
-        _create(path.with_name(".gitignore"), b"*\n")
 
 
 def _create(path: Path, content: bytes) -> None:

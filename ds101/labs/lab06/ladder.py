@@ -308,9 +308,12 @@ def _reject_gap(example: Example, begin: Seconds, end: Seconds) -> NoReturn:
     """End the step at the last handler that could have sent or scheduled the missing request."""
     earlier = [event for event in example.world.trace if event.node == HOLDER and event.at < end]
     chances = [event for event in earlier if event.kind in ("start", "fire", "cancel")]
+    has_asked = any(request.at <= begin for request in example.sent(Acquire))
+    missing = "further Acquire" if has_asked else "Acquire"
+    first = "" if has_asked else "at its start and then "
     example.fail(
-        f"{HOLDER} sent no Acquire between {begin:.2f} s and {end:.2f} s. "
-        f"It should have sent one at its start and then every {RENEWAL} s (RENEWAL).",
+        f"{HOLDER} sent no {missing} between {begin:.2f} s and {end:.2f} s. "
+        f"It should have sent one {first}every {RENEWAL} s (RENEWAL).",
         about=chances[-1:],
     )
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from ds101.introspection.user_code import is_user_code
-from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, MAX_FILE_SIZE, create_saved_file
+from ds101.labs.saved_files import FOLDER, IGNORE_SAVED, MAX_FILE_SIZE, create_saved_file
 from ds101.labs.specification import Lab
 
 if TYPE_CHECKING:

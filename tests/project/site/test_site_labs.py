@@ -161,8 +161,8 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
     frames = run(f"Code for {practice}")
     debugger = frames.first.content_frame
     debugger.get_by_text("Debugger", exact=True).click()
-    expect(debugger.locator(".step-number")).to_contain_text("event 3 of")
-    expect(debugger.locator(".step-title")).to_contain_text("n1 receives Open")
+    expect(debugger.locator(".step-number")).to_contain_text("event 14 of")
+    expect(debugger.locator(".step-title")).to_contain_text("n1 receives Enter")
     for frame in frames.first, frames.nth(1):
         expect(frame.content_frame.locator("body")).not_to_contain_text("Grading")
 
