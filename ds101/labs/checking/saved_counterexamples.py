@@ -139,11 +139,6 @@ class SavedCounterexamples:
                 path.unlink()
 
 
-def _create(path: Path, content: bytes) -> None:
-    with path.open("xb") as file:
-        file.write(content)
-
-
 def _run_of(entry: Saved) -> str:
     return entry.original or entry.shown
 

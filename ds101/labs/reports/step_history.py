@@ -83,8 +83,8 @@ def _source_of(part: object) -> Path:
     return Path(Path(os.environ.get("JPY_SESSION_NAME", "notebook")).name)
 
 
-def _digest(*texts: str) -> str:
-    return hashlib.sha256(ascii(texts).encode()).hexdigest()[:16]
+def _digest(*strings: str) -> str:
+    return hashlib.sha256(ascii(strings).encode()).hexdigest()[:16]
 
 
 def _read(path: Path, steps: int) -> Progress | None:
