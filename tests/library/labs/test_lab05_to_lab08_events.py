@@ -19,7 +19,7 @@ def run_step(lab, name, parts):
         ("lab05", "ignores_duplicates", "deduplicates by text", "deliver Post n1 → n2", "(number 2)"),
         ("lab05", "delivers_own_post", "no self-delivery", "deliver Say", "n1 did not deliver"),
         ("lab06", "renews", "new token per renewal", "send Granted n8 → n1", "token=2"),
-        ("lab06", "repeats", "no renewals", "start n1", "n1 sent no Acquire"),
+        ("lab06", "repeats", "no renewals", "start n1", "n1 sent no further Acquire"),
         ("lab06", "writes", "one token", "send Write", "token=1. It should have had token=7."),
         ("lab07", "reports", "early report", "send Done", "n2 sent Done before"),
         ("lab07", "reduces", "sorted values", "deliver Contents", "is ['page 10, page 9']"),
