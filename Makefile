@@ -20,6 +20,7 @@ install::  ## install all packages into the virtual environment
 
 clean:  ## remove the environments and tool caches
 	rm -rf $(VENV) .venv-3.* .pythons .mypy_cache .pytest_cache .ruff_cache .hypothesis .import_linter_cache
+	rm -rf workbench/build workbench/node_modules
 
 # Targets for instructors and maintainers. The student bundle does not include this file.
 -include maintain.mk

@@ -15,7 +15,9 @@ from ds101.errors import Mistake
 
 TUTORIAL = (ROOT / "docs/writing-a-lab.md").read_text(encoding="utf-8")
 BLOCK = re.compile(r"(?:`(?P<path>[^`\n]+)` with:\n\n)?```(?P<language>\w+)\n(?P<text>.*?)```", re.S)
-NOT_COPIED = shutil.ignore_patterns(".*", "tests", "build", "dist", "my-*", "submitted", "autograded", "*.db")
+NOT_COPIED = shutil.ignore_patterns(
+    ".*", "tests", "build", "node_modules", "dist", "my-*", "submitted", "autograded", "*.db"
+)
 
 
 def shell(command, folder):

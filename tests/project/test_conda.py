@@ -12,7 +12,7 @@ import nbformat
 import pytest
 from paths import ROOT
 
-IGNORED = shutil.ignore_patterns(".*", "build", "submitted", "__pycache__")
+IGNORED = shutil.ignore_patterns(".*", "build", "node_modules", "submitted", "__pycache__")
 
 
 @pytest.mark.extended

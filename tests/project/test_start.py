@@ -118,6 +118,16 @@ def has(project: Path, modules: str) -> bool:
 
 
 @pytest.mark.extended
+def test_a_changed_extension_reaches_the_environment_without_a_new_installation(project):
+    name = "jupyter/labextensions/ds101-workbench/package.json"
+    (project / "ds101" / name).parent.mkdir(parents=True)
+    for content in (b"first", b"second"):
+        (project / "ds101" / name).write_bytes(content)
+        assert start(project, "--install").stdout == ""
+        assert (project / ".venv/share" / name).read_bytes() == content
+
+
+@pytest.mark.extended
 def test_an_up_to_date_installation_only_opens_the_course(project):
     assert start(project, "--no-browser").stdout == "opened with ['start', '--no-browser']\n"
     assert start(project, "--install").stdout == ""

@@ -104,7 +104,9 @@ def test_a_missing_or_truncated_submission_is_held(
 @pytest.mark.soak
 @pytest.mark.needs("root")
 def test_an_own_lab_with_the_guides_assert_exercise_is_graded(bubblewrap: None, tmp_path: Path) -> None:
-    ignored = shutil.ignore_patterns(".*", "tests", "build", "dist", "my-*", "my_course.py", "submitted", "*.db")
+    ignored = shutil.ignore_patterns(
+        ".*", "tests", "build", "node_modules", "dist", "my-*", "my_course.py", "submitted", "*.db"
+    )
     clone, lab = Path(shutil.copytree(ROOT, tmp_path / "clone", ignore=ignored)), "lab50-ticket-office"
 
     def ds101(*arguments: str) -> None:
