@@ -384,9 +384,9 @@ check("lab00", Door)
 #
 # 1. The headline says what went wrong. How many visitors were already inside?
 # 2. The picture shows the messages that matter. Which rooms were opened?
-# 3. The card shows your code as it handled the **event** that broke the rule, which here is the arrival of an `Enter`. Each
-#    highlighted line says what it did. One of them sent the wrong reply, but that does not make it the bug. Given the values
-#    under **State**, did `enter` do the right thing?
+# 3. The card shows your code as it handled the **event** that broke the rule, which here is the arrival of an `Enter`. The
+#    highlighted line sent the wrong reply, but that does not make it the bug. Given the values under **State**, did `enter`
+#    do the right thing?
 # 4. Add `print("opening", request.room)` as the first line of `open_room`. Run the cell with `Door`, and then the check.
 #    What appears under **Printed**?
 #

@@ -169,6 +169,16 @@ def test_the_last_write_is_the_one_that_ran_last(evidence_for):
     assert origins(evidence_for(f"{loop}\n'self.total = 3'")) == ["self.total = 1"]
 
 
+def test_no_earlier_write_is_highlighted_if_the_event_changed_the_state_itself(evidence_for):
+    def adds_twice(example):
+        """Reply with the total."""
+        example.send("n2", "n1", Add(1))
+        example.expect("n1", Add(2), Total(3))
+
+    body = "if request.amount == 1:\n    self.total = 1\nself.last = request\nself.send(sender, Total(self.total))"
+    assert list(facts(evidence_for(body, adds_twice)).values()) == ["sent the `Total`"]
+
+
 def test_a_write_through_an_alias_is_not_attributed_to_a_line(evidence_for):
     assert not origins(evidence_for("node = self\nnode.total = self.total + 1"))
 

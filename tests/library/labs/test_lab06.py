@@ -114,7 +114,7 @@ WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
         (lock_liveness, [*REORDERED, grant(0.5, "n1", 1, 0.0)], "but its latest request has 0.100"),
         (lease_expiry, [*N1, (1.0, *WRITE)], ""),
         (lease_expiry, [*N1, (1.1, *WRITE)], "so it had to stop at 1.055 s."),
-        (responsiveness, [*N1], "n1 sent no further Acquire between 0.000 s and 0.600 s."),
+        (responsiveness, [*N1], "n1 sent no Acquire between 0.000 s and 0.600 s."),
     ],
 )
 def test_lease_violations_are_detected_and_described(
