@@ -29,23 +29,24 @@ REPRESENTATIONS = {
 Output = dict[str, Any]
 
 
-def mime_bundle(value: Any) -> dict[str, Any]:
-    """Return the representations of a value by MIME type, following IPython's conventions."""
-    bundle = _represent(value, "_repr_mimebundle_", include=None, exclude=None) or {}
+def mime_bundle(value: Any) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Return the representations of a value by MIME type, and their metadata, following IPython's conventions."""
+    bundle, metadata = _represent(value, "_repr_mimebundle_", include=None, exclude=None)
+    bundle = bundle or {}
     for mime, method in REPRESENTATIONS.items():
-        if mime not in bundle and (data := _represent(value, method)) is not None:
+        if mime not in bundle and (data := _represent(value, method)[0]) is not None:
             bundle[mime] = base64.b64encode(data).decode() if isinstance(data, bytes) else data
     if "text/plain" not in bundle:
         text = pprint.pformat(value, sort_dicts=False) if type(value) in (dict, list, set, tuple) else repr(value)
         bundle["text/plain"] = text if len(text) <= MAX_TEXT else f"{text[:MAX_TEXT]} …"
-    return bundle
+    return bundle, metadata or {}
 
 
-def _represent(value: Any, method: str, **options: Any) -> Any:
+def _represent(value: Any, method: str, **options: Any) -> tuple[Any, Any]:
     if not callable(getattr(type(value), method, None)):  # An RPC stub claims to have every attribute.
-        return None
+        return None, None
     data = getattr(value, method)(**options)
-    return data[0] if isinstance(data, tuple) else data  # The second item is metadata.
+    return data if isinstance(data, tuple) else (data, None)  # The second item is metadata.
 
 
 class Outputs:
@@ -152,7 +153,8 @@ class Outputs:
 
 
 def _rich_output(kind: str, value: Any, raw: bool, ident: str) -> Output:
-    output = {"output_type": kind, "data": value if raw else mime_bundle(value), "metadata": {}}
+    data, metadata = (value, {}) if raw else mime_bundle(value)
+    output: Output = {"output_type": kind, "data": data, "metadata": metadata}
     if kind == "execute_result":
         output["execution_count"] = None
     return output | {"transient": {"display_id": ident}} if ident else output

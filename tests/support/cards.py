@@ -1,7 +1,22 @@
-"""Reading the card of a check as text."""
+"""A sample card, and reading the card of a check as text."""
+
+from dataclasses import replace
 
 from ds101.labs.reports.card.composition import card_of
+from ds101.labs.reports.card.model import Card, Evidence, Excerpt, Footer, News, PropertyRow, Section, Status, StepRow
 from ds101.labs.reports.card.text_layout import card_text, points_text
+from ds101.labs.reports.code_line import CodeLine
+
+
+def filled_with(text):
+    """Return a card and a footer that have the same text everywhere."""
+    code = Excerpt(text, text, (CodeLine(7, text, is_marked=True, fact=text),), text, text, guess=text)
+    pairs, lines = ((text, text),), (text,)
+    evidence = Evidence(lines, code=code, state_caption=text, state=pairs, printed=pairs, other_leads=lines, note=text)
+    rows, sections = (PropertyRow(text, Status.FAILS, text, text, text),), (Section(text, text, text),)
+    card = Card(text, Status.FAILS, text, text, text, detail=text, hint=text, notes=lines, evidence=evidence)
+    card = replace(card, steps=(StepRow(text, Status.FAILS),), lists_steps=True, properties=rows, sections=sections)
+    return replace(card, news=News(Status.WORKS, text[:80])), Footer(text, rows, text, sections)
 
 
 def unwrapped(text):

@@ -150,8 +150,10 @@ class DebuggerPanel {
 
   // Drawing
 
+  // Draws a stop, and announces it so that a card can mark its lines in the editor.
   show(stop, followed) {
     Object.assign(this, { stop, followed: this.timeline.messages[followed], hasJustMoved: true });
+    this.view.frame.classList.toggle("beside", Boolean(this.view.host.closest(".ds101-beside")));
     // The panes never shrink, so that the picture below them does not move up and down from step to step.
     this.step.style.minHeight = `${this.step.offsetHeight}px`;
     if (this.timeline.nodes.includes(stop.node)) this.node = stop.node;
@@ -162,6 +164,9 @@ class DebuggerPanel {
       this.showState();
     });
     this.revealCode();
+    this.view.host.dispatchEvent(
+      new CustomEvent("ds101-stop", { detail: { stop, timeline: this.timeline }, bubbles: true }),
+    );
   }
 
   // Scrolls to the line that sent the followed message, or else to as many as possible of the lines that ran.

@@ -95,7 +95,7 @@ def listing(
         fact = facts.get(line, "")
         is_marked = bool(fact) and line == marked
         is_origin = bool(fact) and not is_marked
-        was_skipped = bool(ran) and not fact and _was_skipped(line, ran)
+        was_skipped = bool(ran) and not fact and is_skipped(line, ran)
         yield CodeLine(line.number, text, is_marked, was_skipped, is_origin, fact)
         following = [other for other in function_at(line) if other > line]
         if following and following[0] not in lines:
@@ -129,10 +129,16 @@ def names_in(lines: Sequence[Line]) -> list[str]:
     return list(dict.fromkeys(re.findall(r"\bself\.(\w+)", "\n".join(map(text_at, lines)))))
 
 
-def _was_skipped(line: Line, ran: Collection[Line]) -> bool:
+def is_skipped(line: Line, ran: Collection[Line]) -> bool:
     """Judge a line by its innermost statement, because Python never reports a `def` or a closing bracket as run."""
-    numbers = [number for statement in enclosing_statements(line)[-1:] for number in _extent(statement)]
+    numbers = statement_extent(line)
     return bool(numbers) and not any(Line(line.file, number) in ran for number in numbers)
+
+
+def statement_extent(line: Line) -> range:
+    """Return the line numbers of the innermost statement that contains a line. There may be none."""
+    statements = enclosing_statements(line)
+    return _extent(statements[-1]) if statements else range(0)
 
 
 def _extent(node: ast.stmt) -> range:

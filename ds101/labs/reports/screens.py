@@ -12,6 +12,7 @@ from typing import Any
 from ds101.host import Display, notebook_display
 from ds101.labs.reports.card.composition import NOT_COUNTED, footer_of
 from ds101.labs.reports.card.html_layout import card_html, footer_html
+from ds101.labs.reports.card.metadata import card_metadata
 from ds101.labs.reports.card.model import Card, Footer
 from ds101.labs.reports.card.news import about_old_code
 from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, note_text, points_text
@@ -62,13 +63,14 @@ class Notebook:
         self._footer: Footer | None = None
 
     def show_card(self, card: Card) -> None:
-        """Show a card in place of the previous one."""
-        card = about_old_code(card, self._warning)
-        if card != self._card:
-            self._card = card
-            self._update("card", _Output(card_html(card, reveal=True), card_text(card)))
+        """Show the final card in place of any draft."""
+        self._show(card, is_final=True)
 
-    show_draft = show_head = show_card  # Unlike a terminal, a notebook can replace anything that it has shown.
+    def show_draft(self, card: Card) -> None:
+        """Show a card that will be replaced."""
+        self._show(card, is_final=False)
+
+    show_head = show_draft  # Unlike a terminal, a notebook can replace anything that it has shown.
 
     def show_footer(self, footer: Footer) -> None:
         """Show a footer that has no score."""
@@ -99,6 +101,13 @@ class Notebook:
         else:
             for name in self._handles:
                 self._update(name, _Output())
+
+    def _show(self, card: Card, *, is_final: bool) -> None:
+        card = about_old_code(card, self._warning)
+        if is_final or card != self._card:
+            self._card = card
+            metadata = card_metadata(card, is_final=is_final)
+            self._update("card", _Output(card_html(card, reveal=True), card_text(card), metadata))
 
     def _update(self, name: str, output: _Output) -> None:
         if name in self._handles:

@@ -13,6 +13,7 @@ from pathlib import Path
 import nbformat
 import nbgrader.server_extensions.formgrader as formgrader
 import pytest
+from cards import filled_with
 from nbconvert.exporters import HTMLExporter
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
 from paths import ROOT
@@ -25,9 +26,11 @@ from autograder.notebooks.sanitize import markdown2html, sanitize_outputs
 from ds101 import Message, Node, Simulation, on
 from ds101.checks import broken
 from ds101.draw.picture import Picture
+from ds101.draw.sketch import sketch
 from ds101.draw.spacetime import spacetime
 from ds101.draw.style import stylesheet
 from ds101.labs.lab01 import two_readers
+from ds101.labs.reports.card.html_layout import card_html, footer_html, static_html
 
 PARTS = Path(formgrader.__file__).parent
 TEMPLATES = {
@@ -115,13 +118,17 @@ class Parts(HTMLParser):
             self.tokens.append(text.strip())
 
 
+def without_scripts(html: str) -> str:
+    return re.sub("<script>.*?</script>", "", html, flags=re.DOTALL)
+
+
 def shown_by_ds101() -> Iterator[tuple[str, str]]:
     """Yield all HTML outputs in the course's notebooks, such as reports, diagrams and quizzes, without scripts."""
     for path in sorted([*(ROOT / "course").glob("*.ipynb"), *(ROOT / "solutions").glob("*/*.ipynb")]):
         for number, cell in enumerate(json.loads(path.read_text(encoding="utf-8"))["cells"]):
             for output in cell.get("outputs", []):
                 if html := "".join(output.get("data", {}).get("text/html", "")):
-                    yield f"{path.name} cell {number}", re.sub("<script>.*?</script>", "", html, flags=re.DOTALL)
+                    yield f"{path.name} cell {number}", without_scripts(html)
 
 
 @pytest.mark.slow
@@ -138,7 +145,7 @@ def test_a_submission_can_neither_hide_text_nor_change_the_order_of_focus():
     assert sanitize_html('<p tabindex="1" style="display:none">x</p>') == "<p>x</p>"
 
 
-def test_a_trace_and_a_check_result_with_a_diagram_are_unchanged():
+def test_a_trace_a_check_result_and_a_card_with_a_diagram_are_unchanged():
     class Hello(Message):
         text: str
 
@@ -152,7 +159,10 @@ def test_a_trace_and_a_check_result_with_a_diagram_are_unchanged():
     trace = world.trace._repr_mimebundle_()["text/html"]
     result = broken("No.", ["n1 → n2   Hello()"], replay="replay()")
     drawn = replace(result, draw=lambda in_page: Picture(spacetime(world.trace, in_page=in_page), ()))
-    for html in (trace, drawn._repr_html_()):
+    card, footer = filled_with("return `<b>` & 'text'")
+    card = replace(card, evidence=replace(card.evidence, svg=sketch(world.trace).svg))
+    in_notebook = without_scripts(card_html(card, reveal=True) + footer_html(footer))
+    for html in (trace, drawn._repr_html_(), in_notebook, static_html(card, footer)):
         assert "<svg" in html
         assert re.search(r"<style>\.ds101-diagram", sanitize_html(html))
         assert Parts(sanitize_html(html)).tokens == Parts(html).tokens

@@ -1,18 +1,13 @@
 """A card's HTML keeps text as text, and loses nothing in a small window, with a large font or without scripts."""
 
-from dataclasses import replace
-
 import pytest
+from cards import filled_with
 
 from ds101.labs.reports.card.html_layout import card_html, footer_html, static_html
 from ds101.labs.reports.card.model import (
     Card,
     Evidence,
     Excerpt,
-    Footer,
-    News,
-    PropertyRow,
-    Section,
     Status,
     StepRow,
 )
@@ -23,17 +18,6 @@ UNREACHABLE = """() => [...document.querySelectorAll(".ds101-card, .ds101-card d
     .filter((box) => getComputedStyle(box).overflow !== "visible" && !box.hasAttribute("tabindex"))
     .filter((box) => box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1)
     .map((box) => box.className)"""
-
-
-def filled_with(text):
-    """Return a card and a footer that have the same text everywhere."""
-    code = Excerpt(text, text, (CodeLine(7, text, is_marked=True, fact=text),), text, text, guess=text)
-    pairs, lines = ((text, text),), (text,)
-    evidence = Evidence(lines, code=code, state_caption=text, state=pairs, printed=pairs, other_leads=lines, note=text)
-    rows, sections = (PropertyRow(text, Status.FAILS, text, text, text),), (Section(text, text, text),)
-    card = Card(text, Status.FAILS, text, text, text, detail=text, hint=text, notes=lines, evidence=evidence)
-    card = replace(card, steps=(StepRow(text, Status.FAILS),), lists_steps=True, properties=rows, sections=sections)
-    return replace(card, news=News(Status.WORKS, text[:80])), Footer(text, rows, text, sections)
 
 
 def test_markup_in_any_text_stays_text():

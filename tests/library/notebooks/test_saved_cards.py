@@ -4,7 +4,9 @@ import pytest
 from nbformat import v4
 
 from ds101.labs.reports.card.html_layout import card_html, footer_html
+from ds101.labs.reports.card.metadata import CARD_KEY
 from ds101.labs.reports.card.model import Card, Footer, Status
+from ds101.labs.reports.results import POINTS_KEY
 from ds101.notebooks.saved import make_static
 
 
@@ -17,3 +19,10 @@ def test_only_a_lab_saves_its_cards_as_text(metadata, keeps_html):
     saved = [output.data for output in notebook.cells[0].outputs]
     assert ["text/html" in data for data in saved] == [keeps_html, keeps_html, True]
     assert all(data["text/plain"] == "text" for data in saved)
+
+
+def test_a_saved_output_keeps_its_points_but_not_the_data_for_the_editor():
+    output = v4.new_output("display_data", {"text/plain": "text"}, metadata={CARD_KEY: {}, POINTS_KEY: {}})
+    notebook = v4.new_notebook(cells=[v4.new_code_cell(outputs=[output])])
+    make_static(notebook)
+    assert notebook.cells[0].outputs[0].metadata == {POINTS_KEY: {}}

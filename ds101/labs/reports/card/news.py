@@ -65,6 +65,7 @@ def _as_work_to_do(card: Card) -> Card:
         return card
     if code := card.evidence.code:
         lines = tuple(line._replace(is_marked=False, is_origin=False, fact="") for line in code.lines)
-        code = replace(code, title="Your code so far", lines=lines, guess="")
+        marks = tuple(mark for mark in code.marks if mark.kind in ("skipped", "handler"))
+        code = replace(code, title="Your code so far", lines=lines, guess="", marks=marks)
     steps = tuple(step._replace(status=Status.OPEN) if step.is_current else step for step in card.steps)
     return replace(card, status=Status.OPEN, steps=steps, evidence=replace(card.evidence, code=code))

@@ -11,7 +11,8 @@ from ds101.checks.result import CheckResult
 from ds101.debugger.line_tracer import Line
 from ds101.introspection.source_location import cell_of
 from ds101.labs.reports.card.focus import fault_of, faulty_line
-from ds101.labs.reports.card.model import Excerpt
+from ds101.labs.reports.card.marks import handler_mark, marks_at
+from ds101.labs.reports.card.model import Excerpt, MarkKind
 from ds101.labs.reports.card.relevance import MAX_HANDLER_LINES, most_related
 from ds101.labs.reports.excerpts import class_at, definitions, function_at, is_leftover, listing, text_at, window
 from ds101.labs.specification import Parts
@@ -27,9 +28,9 @@ def static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     if result.to_do:
         return _stub(result, parts)
     if line := faulty_line(result):
-        return _excerpt(_around_error(line, parts), line, fault_of(result))
+        return _excerpt(_around_error(line, parts), line, fault_of(result), "error")
     if result.trace is None:
-        return _excerpt(_called_functions(result, parts)) if parts else None
+        return _called_functions(result, parts) if parts else None
     functions = definitions(parts).values()
     if result.rule == NO_FLOOD and (code := _excerpt(_flooding(result.trace, functions))):
         return replace(code, reason="This handler ran most often.")
@@ -47,11 +48,14 @@ def task_of(parts: Parts) -> str:
     return next(reversed(list(parts)), "")
 
 
-def _excerpt(lines: Sequence[Line], marked: Line | None = None, fact: str = "") -> Excerpt | None:
+def _excerpt(
+    lines: Sequence[Line], marked: Line | None = None, fact: str = "", kind: MarkKind = "marked"
+) -> Excerpt | None:
     if not any(map(text_at, lines)):
         return None
     facts = {marked: fact} if marked else {}
-    return Excerpt(YOUR_CODE, cell_of(lines[0].file), tuple(listing(lines, facts, marked)))
+    marks = marks_at(facts, kind, fact) + handler_mark(marked or lines[0])
+    return Excerpt(YOUR_CODE, cell_of(lines[0].file), tuple(listing(lines, facts, marked)), marks=marks)
 
 
 def _stub(result: CheckResult, parts: Parts) -> Excerpt | None:
@@ -71,7 +75,7 @@ def _around_error(line: Line, parts: Parts) -> list[Line]:
     return lines
 
 
-def _called_functions(result: CheckResult, parts: Parts) -> list[Line]:
+def _called_functions(result: CheckResult, parts: Parts) -> Excerpt | None:
     """Return the function that was called last, and as many of the task's other functions as fit."""
     part = task_of(parts)
     calls = re.findall(r"(\w+)\(", " ".join(result.steps) or result.headline)
@@ -83,7 +87,8 @@ def _called_functions(result: CheckResult, parts: Parts) -> list[Line]:
     for function in map(function_at, dict.fromkeys((*called[:1], *(added or own.values())))):
         if not lines or len(lines) + len(function) <= MAX_PLAIN_LINES:
             lines += function
-    return sorted(lines)
+    code = _excerpt(sorted(lines))
+    return code and replace(code, marks=handler_mark(lines[0]))
 
 
 def _flooding(trace: Trace, functions: Collection[Line]) -> list[Line]:
