@@ -1,0 +1,56 @@
+// Reads a result from the data in a cell's outputs. The data may be untrusted, so it is only ever used as text.
+
+import type { CodeCell } from "@jupyterlab/cells";
+import { sourceOf } from "./cells";
+import { type Source, sourcesIn } from "./marks";
+
+export interface Result {
+  headline: string;
+  sources: Source[];
+  isFinal: boolean;
+  isComplete: boolean;
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: IPython colors a traceback with escape sequences.
+const COLOR = /\u001b\[[\d;]*m/g;
+const UNNUMBERED = /^\s*\n/; // IPython does not count leading blank lines.
+const FRAME = /Cell In ?\[(\d+)\], line (\d+)/g;
+
+function outputsOf(cell: CodeCell) {
+  const { outputs } = cell.model;
+  return Array.from({ length: outputs.length }, (_, index) => outputs.get(index));
+}
+
+/** Returns the first card of a cell that shows a problem, or else its last card. */
+export function cardIn(cell: CodeCell): Result | undefined {
+  const cards = outputsOf(cell).flatMap((output) => {
+    const card = output.metadata.ds101_card as Record<string, unknown> | undefined;
+    if (card?.version !== 1) return [];
+    return {
+      headline: typeof card.headline === "string" ? card.headline : "",
+      sources: sourcesIn(card.sources),
+      isFinal: card.final === true,
+      isComplete: card.complete === true,
+    };
+  });
+  return cards.find((card) => !card.isComplete) ?? cards.at(-1);
+}
+
+/** Returns a cell's exception, with a mark on its innermost line in the cells that have run. */
+export function errorIn(cell: CodeCell, ran: CodeCell[]): Result | undefined {
+  const output = outputsOf(cell).find(({ type }) => type === "error");
+  if (!output) return undefined;
+  const { ename, evalue, traceback } = output.toJSON();
+  const fact = ename === "KeyboardInterrupt" ? "was interrupted" : `raised \`${ename}\``;
+  const mark = (owner: CodeCell | undefined, line: string | undefined): Source[] =>
+    owner && line
+      ? [{ text: sourceOf(owner).replace(UNNUMBERED, ""), marks: [{ line: Number(line), kind: "error", fact }] }]
+      : [];
+  const frames = [...String(traceback).replace(COLOR, "").matchAll(FRAME)].flatMap(([, count, line]) => {
+    const owner = [cell, ...ran].find((each) => !each.isDisposed && each.model.executionCount === Number(count));
+    return mark(owner, line);
+  });
+  // Some errors of indentation have no frame.
+  const sources = frames.length > 0 ? frames.slice(-1) : mark(cell, String(evalue).match(/line (\d+)\)$/)?.[1]);
+  return { headline: `${ename}: ${evalue}`, sources, isFinal: true, isComplete: false };
+}

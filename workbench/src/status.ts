@@ -1,0 +1,50 @@
+// Decides what the panel says about a run.
+
+import { cardIn, errorIn, type Result } from "./results";
+import type { Run } from "./runner";
+import { callsCheck } from "./tasks";
+
+export interface Status {
+  state: "ready" | "busy" | "stale" | "error" | "result" | "complete";
+  message: string;
+  /** This is absent unless the outputs are about the code on the screen. */
+  result?: Result;
+}
+
+const WAITING = "Waiting for the kernel, which is starting or running another cell…";
+const STOPPED = "The check was stopped. Press Shift+Enter to check again.";
+
+export function statusOf(run: Run | null, code: string): Status {
+  if (!run) return { state: "ready", message: "Edit your answer, and press Shift+Enter to check it." };
+  if (run.code !== code || run.output.isDisposed) {
+    return { state: "stale", message: "You have edited your code. Press Shift+Enter to check it." };
+  }
+  const card = cardIn(run.output);
+  const error = errorIn(run.output, run.needed);
+  switch (run.phase) {
+    case "waiting":
+      return run.isCanceled ? { state: "stale", message: STOPPED } : { state: "busy", message: WAITING };
+    case "planning":
+      return { state: "busy", message: "Checking…" };
+    case "defining":
+      return { state: "busy", message: "Running your cells… If one never ends, fix it and press Shift+Enter." };
+    case "checking":
+      return { state: card ? "result" : "busy", message: card?.isFinal ? "" : "Checking…", result: card };
+    case "blocked":
+      return { state: "error", message: run.obstacle };
+    case "stopped":
+      return { state: "stale", message: STOPPED };
+    case "failed":
+      return { state: "error", message: "Python could not run your code, so nothing was checked.", result: error };
+    case "finished":
+      return verdictOf(run, card, error);
+  }
+}
+
+function verdictOf({ task, output }: Run, card?: Result, error?: Result): Status {
+  if (error) return { state: "error", message: "The check ended early.", result: card ?? error };
+  const hasPassed = card ? card.isComplete : !callsCheck(output) && output.model.executionCount !== null;
+  if (!hasPassed || task.isReplay) return { state: "result", message: "", result: card };
+  const advice = task.next ? "Press Shift+Enter to continue." : "This was the last one, so save your notebook.";
+  return { state: "complete", message: `✓ This check passed. ${advice}`, result: card };
+}
