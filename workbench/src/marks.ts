@@ -84,7 +84,8 @@ const style = EditorView.baseTheme({
   ".cm-line.ds101-line-error": { backgroundColor: "#e5484d2b", boxShadow: "inset 3px 0 #e5484d" },
   ".cm-line.ds101-line-current": { backgroundColor: "#3b8eea22", boxShadow: "inset 3px 0 #3b8eea" },
   ".cm-line.ds101-line-handler": { boxShadow: "inset 3px 0 #3b8eea" },
-  ".cm-line.ds101-line-skipped": { filter: "grayscale(1)", opacity: "0.6" },
+  ".cm-line.ds101-line-skipped": { opacity: "0.62" },
+  ".cm-line.ds101-line-skipped span": { color: "inherit" },
   ".cm-line[data-ds101-fact]": { position: "relative", overflowX: "clip" },
   // The fact is out of the flow and is cut to the room beside the code, so that the line keeps its height.
   ".cm-line[data-ds101-fact]::after": {
