@@ -345,6 +345,7 @@ with Cluster(ReplyFirst, n=1) as world:
 # the node is simulated and never crashes. It has one bug. Even if you spot it, leave it in for now.
 
 # %% tags=["setup"]
+from ds101 import Node, on
 from ds101.labs import check
 from ds101.labs.lab00 import ROOM_SIZE, Decision, Enter, Open, Opened
 
@@ -374,7 +375,10 @@ class Door(Node):
 # ### Read the card
 #
 # Run the check, which takes a few seconds. Its result is a **card**, which shows one problem from one failing run. Such a
-# run is called a **counterexample**.
+# run is called a **counterexample**. In a wide window, the card may appear beside your code instead of below the check.
+#
+# Whenever you edit `Door`, press Shift+Enter in its cell. In the course's JupyterLab and on its website, this also runs the
+# check and highlights lines in your own code. If no new card appears, as in other editors, run the check's cell yourself.
 
 # %%
 check("lab00", Door)
@@ -384,10 +388,10 @@ check("lab00", Door)
 #
 # 1. The headline says what went wrong. How many visitors were already inside?
 # 2. The picture shows the messages that matter. Which rooms were opened?
-# 3. The card shows your code as it handled the **event** that broke the rule, which here is the arrival of an `Enter`. The
+# 3. The highlights show how your code handled the **event** that broke the rule, which here is the arrival of an `Enter`. The
 #    highlighted line sent the wrong reply, but that does not make it the bug. Given the values under **State**, did `enter`
 #    do the right thing?
-# 4. Add `print("opening", request.room)` as the first line of `open_room`. Run the cell with `Door`, and then the check.
+# 4. Add `print("opening", request.room)` as the first line of `open_room`, and check `Door` again.
 #    What appears under **Printed**?
 #
 # This time, the failure appeared at once. `check` saves each counterexample and tries it first, so you keep seeing the same
@@ -405,8 +409,9 @@ check("lab00", Door)
 #
 # ### Fix the bug, and replay the run
 #
-# The capacity should have been 10, so start with a tempting fix: change `self.capacity +=` to `self.capacity =`. Run the cell
-# with `Door`, and then the next cell, in which `replay="last"` repeats only the most recent failing run.
+# The capacity should have been 10, so start with a tempting fix: change `self.capacity +=` to `self.capacity =`. This time,
+# press **Ctrl+Enter** (Cmd+Enter on a Mac), which runs `Door` without checking it. On the website, just make the edit. Then run
+# the next cell, in which `replay="last"` repeats only the most recent failing run.
 
 # %% tags=["raises-exception"]
 check("lab00", Door, replay="last")
@@ -419,7 +424,7 @@ check("lab00", Door, replay="last")
 check("lab00", Door)
 
 # %% [markdown]
-# Use the new card to find a better fix. Replay the run, and then repeat the whole check until the property holds. After
+# Use the new card to find a better fix. Repeat the whole check until the property holds. After
 # that, `replay="last"` raises an error, because no failing run is left to repeat.
 #
 # <details><summary>Explanation</summary>
