@@ -16,7 +16,7 @@ interface Role {
 
 const DEFINITION = /^(?:class|def|async def) +(\w+)/gm;
 const BINDING = /^([\w, ]+)(?::[^=\n]+)?=(?!=)|^(?:from \S+ )?import (.+)/gm;
-const PROSE = /"""[\s\S]*?"""|#.*/g;
+const NOT_NAMES = /"""[\s\S]*?"""|"[^"\n]*"|#.*|\.\w+/g; // These are strings, comments and attributes.
 
 export const sourceOf = (cell: Cell): string => cell.model.sharedModel.getSource();
 export const roleOf = (cell: Cell): Role => cell.model.getMetadata("nbgrader") ?? {};
@@ -33,8 +33,10 @@ export function definitionsIn(cell: Cell): string[] {
 
 /** Estimates whether one cell uses a name from another. This only selects a task: the kernel decides what runs. */
 export function uses(user: Cell, provider: Cell): boolean {
-  const words = new Set(sourceOf(user).replace(PROSE, "").match(/\w+/g));
-  const bound = [...sourceOf(provider).matchAll(BINDING)].flatMap((match) => (match[1] ?? match[2]).split(/\W+/));
+  const words = new Set(sourceOf(user).replace(NOT_NAMES, " ").match(/\w+/g));
+  // Independent answers often repeat an import or a constant.
+  const bindings = roleOf(provider).solution ? [] : [...sourceOf(provider).matchAll(BINDING)];
+  const bound = bindings.flatMap((match) => (match[1] ?? match[2]).split(/\W+/));
   return [...definitionsIn(provider), ...bound].some((name) => words.has(name));
 }
 

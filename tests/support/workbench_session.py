@@ -1,0 +1,69 @@
+"""A lab that is open in JupyterLab with the workbench, on a small laptop."""
+
+import re
+from pathlib import Path
+
+import nbformat
+from playwright.sync_api import Locator, Page, expect
+
+FRAMES = "async () => { for (let frame = 0; frame < 35; frame++) await new Promise(requestAnimationFrame); }"
+
+
+class OpenLab:
+    """The visible notebook and its Check panel. Cells are identified by a part of their saved text."""
+
+    def __init__(self, page: Page, address: str, clone: Path, name: str, route: str = "lab/tree") -> None:
+        (self.file,) = clone.glob(f"labs/{name}*/*.ipynb")
+        self.page = page
+        self.url = re.sub(r"/lab[^?]*", f"/{route}/{self.file.relative_to(clone)}", address)
+        self.tab = page.locator(".jp-NotebookPanel:visible")
+        self.panel = self.tab.get_by_role("region", name="Check", exact=True)
+        self.status = self.panel.locator(".ds101-bench-status")
+        self.task = self.panel.locator(".ds101-bench-menu option:checked")
+        self.marks = self.tab.locator('.cm-line[class*="ds101-line-"]')
+        page.set_viewport_size({"width": 1366, "height": 768})
+        self.load()
+        expect(self.tab).to_contain_class("ds101-lab")
+
+    def load(self) -> None:
+        self.sources = [cell.source for cell in nbformat.read(self.file, as_version=4).cells]
+        self.page.goto(self.url)
+        expect(self.tab.locator(".jp-Notebook-ExecutionIndicator")).to_have_attribute("data-status", "idle")
+        expect(self.page.locator("#jupyterlab-splash")).to_have_count(0)
+
+    def index(self, line: str) -> int:
+        return next(index for index, source in enumerate(self.sources) if f"\n{line}" in f"\n{source}")
+
+    def cell(self, line: str) -> Locator:
+        """Return the first cell with a line that begins with this text."""
+        return self.tab.locator(f'.jp-Cell[data-windowed-list-index="{self.index(line)}"]')
+
+    def enter(self, line: str) -> Locator:
+        """Put the cursor into a cell. A windowed notebook has only the nearby cells, so this scrolls to it in steps."""
+        cell, view = self.cell(line), self.tab.locator(".jp-WindowedPanel-outer")
+        view.dispatch_event("wheel")
+        for step in range(500):
+            if cell.is_visible():
+                break
+            view.evaluate("(view, top) => { view.scrollTop = top; }", step % 50 * 500)
+            view.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        cell.evaluate("(cell) => cell.scrollIntoView()")
+        cell.locator(".cm-line").first.click()
+        expect(cell.locator(".cm-content")).to_be_focused()
+        return cell
+
+    def write(self, code: str) -> None:
+        self.page.keyboard.press("Control+a")
+        self.page.keyboard.insert_text(code)
+
+    def check(self, code: str | None = None) -> None:
+        """Press the key, after replacing the active cell's text if `code` is given."""
+        if code is not None:
+            self.write(code)
+        self.page.keyboard.press("Shift+Enter")
+
+    def expect_state(self, state: str) -> None:
+        expect(self.panel).to_have_attribute("data-state", state)
+
+    def settle(self) -> None:
+        self.page.evaluate(FRAMES)
