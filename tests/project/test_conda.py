@@ -29,6 +29,7 @@ def test_a_chapter_runs_in_the_conda_environment(tmp_path: Path) -> None:
 
     # Most of the environment's modules are never imported, so compiling them in advance would waste time.
     run("micromamba", "create", "--yes", "--no-pyc", "--prefix", str(environment), "--file", "environment.yml")
+    assert (environment / "share/jupyter/labextensions/ds101-workbench/package.json").is_file()
     variables["PATH"] = f"{environment / 'bin'}{os.pathsep}{variables['PATH']}"
     run("jupyter", "execute", "--timeout=120", "--output=executed", "course/00-start-here.ipynb")
     executed = nbformat.read(course / "course" / "executed.ipynb", as_version=4)

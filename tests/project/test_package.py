@@ -73,6 +73,19 @@ def test_the_wheel_has_the_student_material_and_no_solutions(wheel):
 
 
 @pytest.mark.extended
+def test_the_wheel_and_the_bundle_have_the_whole_extension(wheel):
+    from autograder.grading.assignments.release import bundle
+
+    paths = (ROOT / "ds101/jupyter/labextensions").rglob("*")
+    names = {path.relative_to(ROOT / "ds101").as_posix() for path in paths if path.is_file()}
+    assert "jupyter/labextensions/ds101-workbench/install.json" in names
+    with zipfile.ZipFile(wheel) as archive:
+        packaged = set(archive.namelist())
+    assert {f"ds101-{ds101.__version__}.data/data/share/{name}" for name in names} <= packaged
+    assert {f"ds101/{name}" for name in names} <= packaged & set(bundle(ROOT))
+
+
+@pytest.mark.extended
 def test_the_course_is_copied_to_the_home_folder_without_overwriting_anything(python, home):
     folder = home / "ds101-course"
     assert course_folder(python, home) == str(folder)
