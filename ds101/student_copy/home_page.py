@@ -16,6 +16,7 @@ from urllib.parse import quote
 from ds101.course_map import range_of_hours, total_hours, weekend_path
 from ds101.labs.loading.source_cells import files_needed_by
 from ds101.labs.reports.standing import folder_advice
+from ds101.student_copy.next_task import next_task_cell
 from ds101.student_copy.paths import FULL, PATH_NAMES, WEEKEND, Journey, read_journey
 from ds101.student_copy.progress import Part
 
@@ -81,7 +82,11 @@ def _continue_link(journey: Journey, folder: Path) -> str:
         return f"**{_as_text(_label(part))}:** {part.missing}"
     verb = "Continue with" if any(part.saved_at for part in journey.parts) else "Start with"
     label = f"{verb} {_as_text(_label(part))} →"
-    return f'<p><a href="{_address(part, folder)}" style="{BUTTON_STYLE}"><big><b>{label}</b></big></a></p>'
+    address = _address(part, folder)
+    if cell := next_task_cell(part):
+        # JupyterLab does not find a heading's own anchor if it is not yet rendered, or if it has a "·".
+        address += f"#cell-id={quote(cell, errors='replace')}"
+    return f'<p><a href="{address}" style="{BUTTON_STYLE}"><big><b>{label}</b></big></a></p>'
 
 
 def _glossary_link(folder: Path, chapters: str) -> Iterator[str]:
