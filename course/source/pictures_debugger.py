@@ -69,7 +69,7 @@ def door_card() -> str:
     (door,) = [cell.source for cell in lab.cells if "class Door" in cell.source]
     condition = "if request.room not in"
     door = door.replace(condition, f'print("opening", request.room)\n        {condition}')
-    cells = [new_code_cell(f"from ds101 import Node, on\n{door}"), new_code_cell('check("lab00", Door)')]
+    cells = [new_code_cell(door), new_code_cell('check("lab00", Door)')]
     with tempfile.TemporaryDirectory() as folder:
         notebook = execute(new_notebook(cells=cells), cwd=folder)
     return "".join(output.data["text/html"] for output in notebook.cells[-1].outputs)

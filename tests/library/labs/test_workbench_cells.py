@@ -71,10 +71,10 @@ def select(cells, check):
     return json.loads(cells_to_run(json.dumps({"check": check, "cells": cells})))
 
 
-def assert_selects_the_marked_cells(texts):
-    cells = [{"cell_type": "code", "source": text[1:], "metadata": METADATA.get(text[0], {})} for text in texts]
-    needed = [index for index, text in enumerate(texts) if text[0] in "+*"]
-    assert select(nbformat.from_dict(cells), texts.index(CHECK)) == needed
+def assert_selects_the_marked_cells(sources):
+    cells = [{"cell_type": "code", "source": text[1:], "metadata": METADATA.get(text[0], {})} for text in sources]
+    needed = [index for index, text in enumerate(sources) if text[0] in "+*"]
+    assert select(nbformat.from_dict(cells), sources.index(CHECK)) == needed
 
 
 def assert_every_check_gets_its_names(notebook):
