@@ -6,6 +6,9 @@ import { bracketMatching, HighlightStyle, indentOnInput, indentUnit, syntaxHighl
 import { EditorState } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
+import { goToLine, showMarks } from "../../workbench/src/marks.ts";
+
+export { marksFor, sourcesIn } from "../../workbench/src/marks.ts";
 
 // The colors come from site.css, so they follow the light and dark themes.
 const theme = EditorView.theme({
@@ -22,6 +25,12 @@ const theme = EditorView.theme({
   ".cm-content": { caretColor: "var(--ds-ink)", padding: "8px 0" },
   ".cm-gutters": { color: "var(--ds-soft)", background: "var(--ds-band)", border: "none" },
   ".cm-specialChar": { color: "var(--ds-bad)" },
+  // The shared style fades these lines, which leaves too little contrast on this background.
+  ".cm-content .cm-line.ds101-line-skipped, .ds101-line-skipped span": {
+    color: "var(--ds-soft)",
+    fontStyle: "italic",
+    opacity: "1",
+  },
   ".editor-help": {
     color: "var(--ds-soft)",
     borderTop: "1px solid var(--ds-edge)",
@@ -76,25 +85,33 @@ let editorCount = 0;
  * Add an editor to `parent`.
  *
  * `onChange(text)` is called after each edit by the user, and `onRun()` for Ctrl+Enter, Cmd+Enter or Shift+Enter.
+ * If there is an `onCheck()`, Shift+Enter calls that instead.
  * Assigning to `value` loads another document: it clears the undo history and does not call `onChange`.
  */
-export function createEditor(parent, { value = "", label = "Python code", readOnly = false, onChange, onRun } = {}) {
+export function createEditor(parent, options = {}) {
+  const { value = "", label = "Python code", readOnly = false, onChange, onRun, onCheck } = options;
   const help = document.createElement("div");
   help.id = `editor-help-${++editorCount}`;
   help.className = "editor-help";
   help.textContent = [
+    onCheck && "Shift+Enter checks your answer.",
     onRun && `${/Mac|iPhone|iPad/.test(navigator.platform) ? "Cmd" : "Ctrl"}+Enter runs the code.`,
     readOnly ? "This code is read-only." : "Escape, then Tab, leaves the editor.",
   ]
     .filter(Boolean)
     .join(" ");
 
-  const run = () => {
-    onRun();
-    return true;
-  };
+  const bind = (key, action) => ({
+    key,
+    run() {
+      action();
+      return true;
+    },
+  });
   const extensions = [
-    keymap.of(onRun ? ["Ctrl-Enter", "Meta-Enter", "Shift-Enter"].map((key) => ({ key, run })) : []),
+    keymap.of(
+      onRun ? [bind("Ctrl-Enter", onRun), bind("Meta-Enter", onRun), bind("Shift-Enter", onCheck ?? onRun)] : [],
+    ),
     tabIndentation(),
     keymap.of([...defaultKeymap, ...historyKeymap]),
     history(),
@@ -121,6 +138,13 @@ export function createEditor(parent, { value = "", label = "Python code", readOn
       view.setState(EditorState.create({ doc: text, extensions }));
     },
     focus: () => view.focus(),
+    showMarks: (marks) => showMarks(view, marks),
+    scrollToLine(line) {
+      view.dispatch({
+        effects: EditorView.scrollIntoView(view.state.doc.line(line).from, { yMargin: innerHeight / 4 }),
+      });
+    },
+    goToLine: (line) => goToLine(view, line),
     // Moves the cursor to an offset in the text, and scrolls its line to the top.
     reveal(offset) {
       view.dispatch({ selection: { anchor: offset } });

@@ -61,7 +61,8 @@ globalThis.begin = (port, { html, viewers, theme }) => {
           document.body.append(Object.assign(document.createElement("script"), { textContent }));
       if (focused) [...document.querySelectorAll("[data-say]")].find((node) => node.dataset.say === focused)?.focus();
     },
-    theme({ dark, color, fontFamily }) {
+    theme({ dark, color, fontFamily, isBeside }) {
+      document.body.classList.toggle("ds101-beside", isBeside);
       document.body.dataset.jpThemeLight = String(!dark);
       Object.assign(document.documentElement.style, { colorScheme: dark ? "dark" : "light", color, fontFamily });
     },
@@ -85,6 +86,7 @@ globalThis.begin = (port, { html, viewers, theme }) => {
     },
   };
   port.onmessage = ({ data }) => actions[data.action](data.value);
+  addEventListener("ds101-lines", ({ detail }) => port.postMessage({ lines: detail.sources }));
   actions.theme(theme);
   actions.html(html);
   new ResizeObserver(() => port.postMessage({ height: document.documentElement.offsetHeight })).observe(document.body);

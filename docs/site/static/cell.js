@@ -15,6 +15,8 @@ export class EditableCell {
   #editor;
   #opening;
   #busy = false;
+  #marks = [];
+  onCheck; // If the page sets this before the editor opens, Shift+Enter calls it.
 
   // `host` is a `div.cell`. The editor is downloaded only when the user first edits a cell.
   constructor(host, { label, source, runLabel = "Run", onRun, onStop, onChange, onRestore }) {
@@ -74,6 +76,20 @@ export class EditableCell {
     this.#editor?.focus();
   }
 
+  async showMarks(marks, { shouldScroll = false } = {}) {
+    if (marks.length === 0 && this.#marks.length === 0) return;
+    this.#marks = marks;
+    await this.#open();
+    this.#editor?.showMarks(this.#marks);
+    const handler = this.#marks.find(({ kind }) => kind === "handler");
+    if (shouldScroll && handler) this.#editor?.scrollToLine(handler.line);
+  }
+
+  async goToLine(line) {
+    await this.#open();
+    this.#editor?.goToLine(line);
+  }
+
   // Brings back the original code and its recorded output.
   restore() {
     if (this.edited && !confirm(`Discard your changes to “${this.label}”?`)) return;
@@ -112,6 +128,7 @@ export class EditableCell {
           value: this.#source,
           label: this.label,
           onRun: () => this.#run(),
+          onCheck: this.onCheck,
           onChange: () => this.#onEdit(),
         });
       },

@@ -3,12 +3,14 @@
 import { button, EditableCell, element } from "./cell.js";
 import { listLeftovers } from "./draft_notes.js";
 import { Drafts } from "./drafts.js";
+import { Panel } from "./lab_panel.js";
 import { Runner } from "./lab_runner.js";
 import { loadProgress, saveProgress } from "./progress.js";
 
 const SAVED = "Your work is saved in this browser.";
 const NOT_SAVED =
   "Your work cannot be saved, because this browser’s storage is blocked or full. Download the notebook before you leave.";
+const CALLS_CHECK = /^check(_warm_up)?\(/m;
 const LABELS = {
   task: "Code for",
   check: "Check for",
@@ -62,6 +64,7 @@ function makeRunnable(cell, host) {
     onStop: () => runner.stop(),
     onChange: (text) => edit(cell, text),
   });
+  if (isCheck || (cell.role === "experiment" && CALLS_CHECK.test(cell.original))) addPanel(cell);
   if (isCheck) {
     // The grader restores the check cells, so editing one here would only be misleading.
     cell.view.editButton.hidden = true;
@@ -71,6 +74,26 @@ function makeRunnable(cell, host) {
     const points = loadProgress().scores?.[cell.key];
     if (points !== undefined) cell.view.showStatus(`Your last run scored ${points} of ${cell.points} points.`);
   }
+}
+
+// Gives a check its panel, and makes Shift+Enter run it in the answers above it.
+function addPanel(check) {
+  check.panel = new Panel(check, cells);
+  for (const cell of cells) {
+    const isAnswer = cell.role === "task" || (cell.role === "setup" && isNamedBy(check, cell));
+    if (isAnswer && cell.heading === check.heading) cell.view.onCheck ??= () => runner.check(checkFor(cell, check));
+  }
+}
+
+function isNamedBy(check, cell) {
+  const words = new Set(check.original.match(/\w+/g));
+  return [...cell.original.matchAll(/^(?:class|def) (\w+)/gm)].some(([, name]) => words.has(name));
+}
+
+// A task can require changes to an earlier answer, so the key stays with an unfinished task that names that answer.
+function checkFor(answer, ownCheck) {
+  const { check, isBeside, isComplete } = Panel.active ?? {};
+  return isBeside && !isComplete && check.role === "check" && isNamedBy(check, answer) ? check : ownCheck;
 }
 
 function saveScore({ key }, points) {
@@ -129,12 +152,13 @@ function reset() {
   const question =
     "Delete all your code, answers and scores for this lab from this browser, in every tab? You cannot undo this.";
   if (!confirm(question)) return;
-  runner.stop();
+  runner.cancel();
   draft.clear();
   saveProgress(null);
   for (const cell of cells) {
     show(cell, null);
     if (!cell.view) continue;
+    cell.panel?.reset();
     cell.view.output.replaceChildren();
     cell.view.showStatus("");
   }
@@ -165,6 +189,7 @@ document
     element(
       "div",
       { className: "ds-toolbar lab-bar", role: "group", ariaLabel: "Your draft" },
+      Panel.summary,
       button("Download notebook", download, "primary"),
       button("Reset lab", reset, "danger"),
       saveStatus,

@@ -3,6 +3,7 @@
 const PREREQUISITES = ["fixed", "setup", "task"];
 const HEADER_HEIGHT = 64; // In pixels.
 const MARGIN = 8;
+const WAITING = "The new check starts when the current run finishes, or when you stop it.";
 const INPUT_EVENTS = ["wheel", "keydown", "pointerdown", "blur"]; // A click in an output's frame causes only a blur.
 
 // Keeps a growing output in view until the visitor does anything else. If it does not fit, its top is shown.
@@ -39,7 +40,18 @@ export class Runner {
     this.#progress = progress;
   }
 
-  async run(target) {
+  // Runs a check without moving the page. It waits for a running cell, because stopping that would restart Python.
+  check(target) {
+    const run = this.#current;
+    if (!run) return this.run(target, { shouldScroll: false });
+    if (run.target === target && !run.edited) return target.panel.open();
+    run.next?.view.showStatus("");
+    run.next = target;
+    for (const { view } of [target, run.target]) view.showStatus(WAITING);
+    (run.target.panel ?? target.panel).open();
+  }
+
+  async run(target, { shouldScroll = true } = {}) {
     if (this.#current) {
       target.view.showStatus(`Wait for “${this.#current.target.label}” to finish, or stop it.`);
       return;
@@ -47,8 +59,10 @@ export class Runner {
     const run = { target, stopped: false, edited: false };
     this.#current = run;
     target.view.busy = true;
-    target.view.toolbar.after(this.#progress);
-    if (/^check\(/m.test(target.text)) reveal(target.view.output);
+    const { panel, view } = target;
+    panel?.open();
+    (panel?.head ?? view.toolbar).after(this.#progress);
+    if (shouldScroll && !panel?.isBeside && /^check\(/m.test(target.text)) reveal(view.output);
     try {
       target.view.showStatus("Starting Python…");
       const { Python } = await import("./python/client.js");
@@ -72,18 +86,28 @@ export class Runner {
     this.#finish();
   }
 
+  // Stops without starting a check that is waiting.
+  cancel() {
+    if (this.#current) this.#current.next = undefined;
+    this.stop();
+  }
+
   // Marks the results that an edit of `cell` has made out of date.
   invalidate(cell) {
     for (const later of this.#cells.filter((other) => this.#prerequisites(other).includes(cell))) {
+      if (later.panel) later.panel.isStale = true;
       if (later === this.#current?.target) this.#current.edited = true;
       else if (later.view?.output.hidden === false) later.view.showStatus("The code has changed since this ran.");
     }
+    if (cell.panel) cell.panel.isStale = true;
     if (cell === this.#current?.target) this.#current.edited = true;
   }
 
   #finish() {
-    this.#current.target.view.busy = false;
+    const { target, next } = this.#current;
+    target.view.busy = false;
     this.#current = undefined;
+    if (next) this.check(next);
   }
 
   #prerequisites(cell) {
@@ -99,6 +123,8 @@ export class Runner {
     await this.#python.reset();
     const output = view.replaceOutput();
     output.replaceChildren();
+    target.panel?.clear();
+    run.edited = false; // This run includes any edits that were made while Python started.
 
     // Like the grader, continue after an error, because the target may not need the cell that failed.
     const failed = [];
@@ -108,16 +134,22 @@ export class Runner {
       const result = await this.#python.run(cell.text, { name: cell.label, output: cell.view?.replaceOutput() });
       if (result.stopped || result.failed) return `Python crashed in “${cell.label}”.`;
       cell.view?.showStatus(result.ok ? "" : "This cell failed.");
-      if (!result.ok) failed.push(`“${cell.label}”`);
+      if (result.ok) continue;
+      failed.push(`“${cell.label}”`);
+      target.panel?.showError(cell);
     }
     if (run.stopped) return "";
 
     const isCheck = target.role === "check";
     view.showStatus(isCheck ? "Checking…" : "Running…");
     const source = isCheck ? target.text.replace(/^check\(/m, "_points = check(") : target.text;
-    const { ok, failed: crashed } = await this.#python.run(source, { name: target.label, output });
+    const { ok, error, failed: crashed } = await this.#python.run(source, { name: target.label, output });
     if (run.stopped || crashed) return "Python crashed. Any results below are incomplete.";
     let status = ok ? "Done." : "This cell failed.";
+    if (target.panel && failed.length && error.startsWith("NameError")) {
+      output.replaceChildren(); // The missing name is only a consequence of the error that the panel shows.
+      status = "Nothing was checked.";
+    }
     if (ok && isCheck) {
       const points = Number(await this.#python.evaluate("_points"));
       target.onScore(points);

@@ -22,6 +22,13 @@ TASK = "Code for Task 3 · Sort events into a total order"
 CHECK = "Check for Task 3 · Sort events into a total order"
 ANSWER = "Your answer to question 1"
 CHECK_TIMEOUT_MS = 400_000
+WIDE, NARROW = {"width": 1366, "height": 768}, {"width": 1000, "height": 720}
+# Returns the positions of the editor and its cursor, once the editor has handled the last key.
+PLACE = """async (editor) => {
+  await new Promise(requestAnimationFrame);
+  const { focusNode, focusOffset } = getSelection();
+  return [Math.round(editor.getBoundingClientRect().top), focusNode.textContent, focusOffset];
+}"""
 GENEROUS_VOTER = """class Voter(Member):
     def start(self):
         self.term, self.voted_for, self.role = self.FIRST_TERM, None, "follower"
@@ -88,6 +95,7 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     assert axe_violations(card.element_handle().content_frame()) == []
     write(page, TASK, "def total_order(log):\n    return sorted(log[:3], key=lambda entry: entry.time)")
     assert "Practice score: 1 of 4 points." in (text := run_check(page)), text  # One of the two steps works.
+    expect(card.content_frame.locator(".ds101-card-news.ds101-card-works")).to_contain_text("Step 1 works now.")
     write(page, TASK, solution)
     expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
@@ -129,6 +137,7 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
 
 def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(context, site_url):
     page = open_lab(context, site_url, "lab12-leader-election")
+    page.set_viewport_size(NARROW)
     write(page, "Code for Task 1 · Grant votes", GENEROUS_VOTER)
     check = toolbar(page, "Check for Task 1 · Grant votes")
     check.evaluate("toolbar => toolbar.scrollIntoView({block: 'end', behavior: 'instant'})")
@@ -142,11 +151,17 @@ def test_a_failed_check_of_a_node_shows_a_debugger_with_the_visitors_code(contex
     expect(card.locator(".ds101-card-news")).to_contain_text("Step 1 works. Step 2 is next.")
     expect(card.locator(".ds101-card-line").filter(has_text="self.send(candidate")).to_be_in_viewport()
     expect(card.locator(".ds101-card-headline")).to_be_in_viewport(ratio=0.99)
+    expect(page.locator(".lab-summary")).to_contain_text("already voted")
+    assert frame.bounding_box()["y"] > check.bounding_box()["y"]
     card.get_by_text("Debugger", exact=True).click()
     debugger = card.locator(".ds101-player")
     debugger.locator(".place").last.click()
     debugger.get_by_role("button", name="Previous event of").click()
     expect(debugger.locator("mark").last).to_contain_text("self.")
+
+    page.set_viewport_size(WIDE)
+    expect(card.locator("body")).to_have_class("ds101-beside")
+    assert frame.bounding_box()["x"] > check.bounding_box()["x"] + check.bounding_box()["width"]
 
 
 def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_a_fix(context, site_url):
@@ -158,17 +173,46 @@ def test_the_practice_check_of_lab00_finds_the_planted_bug_and_replays_it_after_
         return page.locator(".cell").filter(has=toolbar(page, label)).locator(".ds101-frame")
 
     practice = "Practice: from a failing check to the bug"
-    frames = run(f"Code for {practice}")
+    page.set_viewport_size(WIDE)
+    cells = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4).cells
+    (door,) = [cell.source for cell in cells if "class Door" in cell.source]
+    editor = page.get_by_role("textbox", name=f"Setup for {practice}")
+    panel = page.get_by_role("region", name=f"Result: Code for {practice}", exact=True)
+    write(page, f"Setup for {practice}", door + ")")
+    page.keyboard.press("Shift+Enter")
+    expect(panel).to_contain_text("Nothing was checked.", timeout=CHECK_TIMEOUT_MS)
+    expect(panel.locator(".error")).to_contain_text("SyntaxError")
+    expect(editor.locator(".ds101-line-error")).to_contain_text("has_space)))")
+
+    page.keyboard.press("Backspace")
+    place = editor.evaluate(PLACE)
+    page.keyboard.press("Shift+Enter")
+    expect(panel).to_contain_text("Done.", timeout=CHECK_TIMEOUT_MS)
+    expect(editor.locator(".ds101-line-marked")).to_contain_text("Decision(")
+    expect(editor).to_be_focused()
+    assert editor.evaluate(PLACE) == place
+    frames = panel.locator(".ds101-frame")
     debugger = frames.first.content_frame
+    page.evaluate("scrollTo(0, 0)")
+    expect(debugger.locator(".ds101-card-headline")).to_be_in_viewport(ratio=0.99)
+    panel.get_by_role("button", name="sent the Decision").click()
+    expect(editor.locator(".ds101-line-marked")).to_be_in_viewport()
+
     debugger.get_by_text("Debugger", exact=True).click()
     expect(debugger.locator(".step-number")).to_contain_text("event 14 of")
     expect(debugger.locator(".step-title")).to_contain_text("n1 receives Enter")
     for frame in frames.first, frames.nth(1):
         expect(frame.content_frame.locator("body")).not_to_contain_text("Grading")
+    expect(editor.locator(".ds101-line-current").last).to_contain_text("Decision(")
+    debugger.get_by_text("Debugger", exact=True).click()
+    expect(editor.locator(".ds101-line-current")).to_have_count(0)
+    expect(editor.locator(".ds101-line-marked")).to_have_count(1)
+    assert axe_violations(page) == []
 
-    cells = nbformat.read(ROOT / "labs/lab00-break-it/lab00-break-it.ipynb", as_version=4).cells
-    (door,) = [cell.source for cell in cells if "class Door" in cell.source]
     write(page, f"Setup for {practice}", door.replace("self.capacity +=", "    self.capacity +="))
+    expect(editor.locator("[class*=ds101-line-]")).to_have_count(0)
+    expect(panel.get_by_role("button", name="Line")).to_have_count(0)
+    expect(panel.locator(".ds101-output")).to_have_css("filter", "grayscale(1)")
     expect(run(f"Code for {practice} (2)").first.content_frame.locator("body")).to_contain_text(
         "not broken in this run"
     )

@@ -12,11 +12,11 @@ const make = (tag, properties) => Object.assign(document.createElement(tag), pro
 const join = (text) => (Array.isArray(text) ? text.join("") : String(text ?? ""));
 const frames = new Set();
 
-function theme() {
+function theme(parent) {
   const { jpThemeLight } = document.body.dataset,
     { color, fontFamily } = getComputedStyle(document.body);
   const dark = jpThemeLight ? jpThemeLight === "false" : matchMedia("(prefers-color-scheme: dark)").matches;
-  return { dark, color, fontFamily };
+  return { dark, color, fontFamily, isBeside: Boolean(parent?.closest(".ds101-beside")) };
 }
 
 new MutationObserver(() => {
@@ -24,15 +24,18 @@ new MutationObserver(() => {
 }).observe(document.body, { attributes: true });
 
 // An HTML output. `onRequest` receives this frame, the ID of a link, and a request from a live view or a widget.
+// `parent` is the element that will contain the frame.
 export class Frame {
-  constructor(html, { script, viewers }, onRequest) {
-    const sandbox = createOutputFrame(script, { html, viewers, theme: theme() });
+  constructor(html, { script, viewers }, onRequest, parent) {
+    this.parent = parent;
+    const sandbox = createOutputFrame(script, { html, viewers, theme: theme(parent) });
     this.element = Object.assign(sandbox.frame, { className: "ds101-frame", title: "Output of the code" });
     this.element.classList.toggle("attached", html.includes('class="ds101-card ds101-card-footer'));
     this.port = sandbox.port;
     this.element.addEventListener("ds101-repeat", ({ detail }) => this.send("repeat", detail));
     this.port.onmessage = ({ data }) => {
       if ("height" in data) this.element.style.height = `${Math.min(Number(data.height) + 1, MAX_HEIGHT)}px`;
+      else if ("lines" in data) parent?.dispatchEvent(new CustomEvent("ds101-lines", { detail: data.lines }));
       else if ("puzzle" in data) {
         const detail = { report: data.puzzle, frame: this };
         this.element.dispatchEvent(new CustomEvent("ds101-puzzle", { detail, bubbles: true }));
@@ -48,7 +51,7 @@ export class Frame {
   }
 
   applyTheme() {
-    const value = theme();
+    const value = theme(this.parent);
     this.element.style.colorScheme = value.dark ? "dark" : "light"; // Otherwise the frame gets an opaque background.
     this.send("theme", value);
   }
@@ -79,6 +82,7 @@ export class Outputs {
       const block = { id: output.transient?.display_id ?? output.display_id, ...this.#render(output) };
       this.blocks.push(block);
       this.element.append(block.element);
+      this.#announceCard(output);
     }
   }
 
@@ -92,12 +96,18 @@ export class Outputs {
         Object.assign(block, { frame: undefined }, this.#render(output));
         previous.replaceWith(block.element);
       }
+      this.#announceCard(output);
     }
   }
 
   truncate() {
     this.notice ??= make("p", { className: "ds101-truncated", textContent: "Some output was too long to show." });
     if (!this.notice.parentNode) this.element?.append(this.notice);
+  }
+
+  #announceCard({ metadata }) {
+    const detail = metadata?.ds101_card;
+    if (detail?.version === 1) this.element?.dispatchEvent(new CustomEvent("ds101-card", { detail }));
   }
 
   #render({ output_type: type, name, text, ename, evalue, traceback, data }) {
@@ -107,7 +117,7 @@ export class Outputs {
       return Object.assign(this.#text([lines].flat().join("\n"), "error"), { isError: true });
     }
     if (data?.["text/html"]) {
-      const frame = new Frame(join(data["text/html"]), this.frameFiles, this.onRequest);
+      const frame = new Frame(join(data["text/html"]), this.frameFiles, this.onRequest, this.element);
       return { element: frame.element, frame };
     }
     const alt = join(data?.["text/plain"]),
