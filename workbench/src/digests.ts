@@ -1,4 +1,5 @@
 // The two hashes that identify a released cell. Browsers have no MD5, and offer SHA-256 only to secure origins.
+// The key cannot wait for a kernel to compute them, and a library would put third-party code into the committed build.
 
 const MD5_SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21];
 const PRIMES: number[] = [];

@@ -27,7 +27,7 @@ export class Split {
 
   dispose(): void {
     this.observer.disconnect();
-    this.close();
+    if (!this.tab.isDisposed) this.close();
     // Lumino refuses to detach a widget whose node has already left the page.
     this.panel.clearFlag(Widget.Flag.IsAttached);
     this.panel.dispose();

@@ -1,0 +1,239 @@
+"""The workbench with unusual code, kernels, notebooks and windows."""
+
+import re
+
+import nbformat
+import pytest
+from jupyterlab_session import choose, saved
+from nbformat.v4 import new_code_cell, new_output
+from paths import ROOT
+from playwright.sync_api import expect
+from workbench_session import OpenLab
+
+pytestmark = [pytest.mark.soak, pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
+
+LAB02 = "lab02-exactly-once-calls/lab02-exactly-once-calls.ipynb"
+SERVER = """class Server(Node):
+    @on(Request)
+    def execute(self, request, sender):
+        total = {}
+        self.send(sender, Reply(request.number, request.card, total))
+"""
+
+
+def solution(name):
+    cells = nbformat.read(ROOT / "solutions" / LAB02, as_version=4).cells
+    return next(cell.source for cell in cells if cell.source.startswith(f"class {name}("))
+
+
+def insert_cells(clone, before, *cells):
+    file = clone / "labs" / LAB02
+    notebook = nbformat.read(file, as_version=4)
+    index = next(index for index, cell in enumerate(notebook.cells) if cell.source.startswith(before))
+    notebook.cells[index:index] = cells
+    nbformat.write(notebook, file)
+
+
+def expect_total(lab, total):
+    expect(lab.panel.locator(".ds101-card-headline")).to_contain_text(str(total))
+    lab.expect_state("result")
+
+
+def check_total(lab, total):
+    """Check a server whose wrong reply identifies this version of the code."""
+    lab.check(SERVER.format(total))
+    expect_total(lab, total)
+
+
+def test_the_key_recovers_from_endless_loops_stray_keys_and_lost_kernels(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    cell = lab.enter("class Server")
+    lab.check(SERVER.format(0) + "print('looping', flush=True)\nwhile True: pass")
+    expect(cell.locator(".jp-OutputArea")).to_contain_text("looping")
+    check_total(lab, 701)
+    lab.check(SERVER.format("0\n        while True: pass"))
+    expect(lab.cell("seed, size").locator(".jp-InputPrompt")).to_contain_text("*")
+    for total in range(702, 707):
+        lab.check(SERVER.format(total))
+        lab.check()
+    expect_total(lab, 706)
+
+    lab.check(SERVER.format(0).replace("Server", "Misspelled"))
+    expect(lab.panel).to_contain_text("NameError")
+    lab.check("\n\n" + SERVER.format(0) + "1 / 0")
+    expect(cell.locator(".ds101-line-error")).to_have_text("1 / 0")
+
+    lab.write(SERVER.format(707))
+    page.keyboard.press("Escape")
+    expect(cell).to_be_focused()
+    page.keyboard.press("m")
+    expect(cell).to_contain_class("jp-MarkdownCell")
+    expect(cell).to_be_focused()
+    lab.check()
+    expect(lab.status).to_contain_text("has become text")
+    page.keyboard.press("y")
+    expect(cell).to_contain_class("jp-CodeCell")
+    expect(cell).to_be_focused()
+    lab.check()
+    expect_total(lab, 707)
+
+    choose(page, "Kernel", "kernelmenu:restart")
+    page.locator(".jp-Dialog .jp-mod-accept").click()
+    lab.enter("class Server")
+    check_total(lab, 708)
+    lab.check(SERVER.format(0) + "import os; os._exit(1)")
+    page.locator(".jp-Dialog .jp-mod-accept").click()
+    lab.enter("class Server")
+    check_total(lab, 709)
+    choose(page, "Kernel", "kernelmenu:shutdown")
+    expect(lab.tab.get_by_text("No Kernel")).to_be_attached()
+    lab.enter("class Server")
+    check_total(lab, 710)
+
+
+def test_the_key_runs_a_needed_helper_but_never_runs_or_interrupts_other_cells(address, page, clone):
+    slow = "import os, time\nwhile not os.path.exists('go'): time.sleep(0.05)\nprint('finished')"
+    insert_cells(clone, "class Server", new_code_cell(slow), new_code_cell("def amount(): return 701"))
+    lab = OpenLab(page, address, clone, "lab02")
+    lab.enter("class Server")
+    lab.check(SERVER.format("amount()"))
+    expect_total(lab, 701)
+    helper = lab.enter("def amount")
+    lab.check("def amount(): return 702")
+    expect_total(lab, 702)
+    expect(helper.locator(".cm-content")).to_be_focused()
+
+    own = lab.enter("import os, time")
+    lab.check()
+    expect(own.locator(".jp-InputPrompt")).to_contain_text("*")
+    lab.enter("class Server")
+    lab.check(SERVER.format(703))
+    lab.check(SERVER.format(704))
+    expect(lab.status).to_contain_text("Waiting for the kernel")
+    lab.file.with_name("go").touch()
+    expect_total(lab, 704)
+    expect(own.locator(".jp-OutputArea-output")).to_have_text("finished")
+
+
+def test_a_reader_passes_through_untouched_answers(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    lab.enter("class WarmUpClient")
+    for index in range(lab.index("class WarmUpClient"), lab.index("## Experiment")):
+        expect(lab.tab.locator(".jp-Cell.jp-mod-active")).to_have_attribute("data-windowed-list-index", str(index))
+        lab.check()
+    expect(lab.panel.locator(".ds101-card").first).to_contain_text("VolatileServer")
+    cells = saved(page, lab.file, lambda cells: all(cell.execution_count for cell in cells[1:-1]))
+    assert not [output for cell in cells for output in cell.outputs if output.output_type == "error"]
+    lab.enter("class Client")
+    lab.check(solution("Client"))
+    expect(lab.task).to_contain_text("Task 2")
+
+
+def test_the_panel_stays_on_a_task_while_an_earlier_class_is_edited(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    lab.enter("class VolatileServer")
+    lab.check(solution("VolatileServer"))
+    lab.expect_state("result")
+    lab.enter("class Client")
+    lab.check(lab.sources[lab.index("class Client")] + "\n# An edit")
+    lab.expect_state("result")
+    expect(lab.task).to_contain_text("Task 3")
+    lab.panel.get_by_role("button", name="Check Task 2 instead").click()
+    expect(lab.task).to_contain_text("Task 2")
+    lab.panel.get_by_text("Hint 1").click()
+    expect(lab.panel.get_by_text("Which sequence number should a retry carry?")).to_be_visible()
+    lab.panel.get_by_role("button", name="Read the task").click()
+    expect(lab.tab.get_by_role("heading", name="Task 2")).to_be_in_viewport()
+
+
+def test_the_panel_works_by_keyboard_and_gives_way_to_the_card_below_the_cell(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    cell = lab.enter("class Server")
+    check_total(lab, 701)
+    page.keyboard.press("Alt+Shift+Enter")
+    expect(lab.panel).to_be_focused()
+    page.keyboard.press("Escape")
+    expect(cell.locator(".cm-content")).to_be_focused()
+    debugger = lab.panel.locator(".ds101-card-debugger > summary")
+    debugger.press("Enter")
+    expect(cell.locator(".ds101-line-current").first).to_be_in_viewport()
+    debugger.press("Enter")
+    expect(cell.locator(".ds101-line-current")).to_have_count(0)
+    lab.status.get_by_role("button", name="Line 5").press("Enter")
+    expect(page.get_by_text("Ln 5, Col 9")).to_be_visible()
+
+    below = lab.cell("seed, size").locator(".ds101-card-headline")
+    lab.panel.get_by_role("button", name="Close the panel").press("Enter")
+    lab.check(SERVER.format(702))
+    expect(below.filter(has_text="702")).to_be_in_viewport()
+    expect(lab.panel).to_have_count(0)
+    page.keyboard.press("Alt+Shift+Enter")
+    expect_total(lab, 702)
+    page.keyboard.press("Escape")
+    page.set_viewport_size({"width": 683, "height": 384})  # This is 200% zoom.
+    expect(lab.panel).to_have_count(0)
+    lab.check(SERVER.format(703))
+    expect(below.filter(has_text="703")).to_be_in_viewport()
+
+
+def test_notebook_7_shows_the_card_below_the_cell(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02", route="notebooks")
+    cell = lab.enter("class Server")
+    lab.check(SERVER.format(701))
+    expect(lab.cell("seed, size").locator(".ds101-card-headline", has_text="701")).to_be_in_viewport()
+    expect(cell.locator(".cm-content")).to_be_focused()
+    expect(lab.panel).to_have_count(0)
+
+
+def test_saved_outputs_stay_untrusted_and_an_assert_cell_is_a_check(address, page, clone):
+    answer = new_code_cell("def majority(n): pass", metadata={"nbgrader": {"solution": True, "grade_id": "majority"}})
+    test = new_code_cell("assert majority(4) == 3", metadata={"nbgrader": {"grade": True, "grade_id": "test"}})
+    test.outputs = [new_output("display_data", {"text/html": "<p>Saved</p><script>window.hasRun = true</script>"})]
+    insert_cells(clone, "## Task 1", answer, test)
+    lab = OpenLab(page, address, clone, "lab02")
+    lab.enter("def majority")
+    page.keyboard.press("Alt+Shift+Enter")
+    expect(lab.panel).to_contain_text("Saved")
+    assert not page.evaluate("window.hasRun")
+    assert not any(cell.execution_count for cell in saved(page, lab.file, lambda _: True))
+    lab.enter("def majority")
+    lab.check("def majority(n): return n // 2")
+    expect(lab.panel).to_contain_text("AssertionError")
+    lab.check("def majority(n): return n // 2 + 1")
+    lab.expect_state("complete")
+    lab.check()
+    expect(lab.task).to_contain_text("Task 1")
+    expect(lab.tab.get_by_role("heading", name="Task 1")).to_be_in_viewport()
+
+
+def test_the_setting_makes_a_lab_an_ordinary_notebook(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    settings = re.sub(r"/lab[^?]*", "/lab/api/settings/ds101-workbench:plugin", address)
+    assert page.request.put(settings, data={"raw": '{"enabled": false}'}).ok
+    page.on("dialog", lambda dialog: dialog.accept())
+    lab.load()
+    cell = lab.enter("class Server")
+    lab.check(SERVER.format(701))
+    expect(cell.locator(".jp-OutputArea")).to_contain_text("NameError")
+    expect(lab.panel).to_have_count(0)
+
+
+def test_each_open_lab_has_its_own_panel(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    lab.enter("class Server")
+    check_total(lab, 701)
+    choose(page, "File", "filebrowser:open-path")
+    page.locator(".jp-Dialog input").fill("/labs/lab01-framing/lab01-framing.ipynb")
+    page.locator(".jp-Dialog .jp-mod-accept").click()
+    lab.tab.get_by_role("heading", name="lab01").click()
+    expect(lab.panel).to_have_count(0)
+    page.keyboard.press("Alt+Shift+Enter")
+    expect(lab.panel).to_be_focused()
+    lab.check()
+    expect(lab.panel.locator(".ds101-card").first).to_contain_text("encode")
+    page.get_by_role("tab", name="lab01").locator(".lm-TabBar-tabCloseIcon").click()
+    page.locator(".jp-Dialog").get_by_text("Discard", exact=True).click()
+    expect_total(lab, 701)
+    expect(page.locator(".ds101-bench")).to_have_count(1)
+    lab.enter("class Server")
+    check_total(lab, 702)
