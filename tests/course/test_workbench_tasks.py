@@ -31,9 +31,9 @@ def notebooks(pattern):
 
 
 def test_the_hashes_agree_with_hashlib_around_every_block_boundary(ask):
-    texts = [character * length for character in "aé→😀" for length in (*range(130), 5000)]
-    assert ask(texts=texts) == [
-        [hashlib.new(name, text.encode()).hexdigest() for name in ("md5", "sha256")] for text in texts
+    strings = [character * length for character in "aé→😀" for length in (*range(130), 5000)]
+    assert ask(strings=strings) == [
+        [hashlib.new(name, text.encode()).hexdigest() for name in ("md5", "sha256")] for text in strings
     ]
 
 
