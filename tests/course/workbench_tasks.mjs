@@ -1,4 +1,4 @@
-// Reads texts and notebooks as JSON, and prints the workbench's hashes of the texts and the tasks of the notebooks.
+// Reads strings and notebooks as JSON, and prints the hashes of the strings and the tasks of the notebooks.
 
 import { readFileSync } from "node:fs";
 import { isUnedited } from "../../workbench/src/cells";
@@ -17,5 +17,5 @@ function tasksOf(file) {
   return tasks.map(({ title, hints, answers }) => ({ title, hints, unedited: answers.map(isUnedited) }));
 }
 
-const { texts = [], notebooks = [] } = JSON.parse(readFileSync(0, "utf8"));
-console.log(JSON.stringify([...texts.map((text) => [md5(text), sha256(text)]), ...notebooks.map(tasksOf)]));
+const { strings = [], notebooks = [] } = JSON.parse(readFileSync(0, "utf8"));
+console.log(JSON.stringify([...strings.map((text) => [md5(text), sha256(text)]), ...notebooks.map(tasksOf)]));

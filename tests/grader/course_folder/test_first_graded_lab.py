@@ -103,7 +103,10 @@ def test_the_guide_builds_and_installs_the_same_wheels_that_the_other_tests_use(
         with ZipFile(wheel) as archive:
             names = [name for name in archive.namelist() if ".dist-info/" not in name]
             for name in names:
-                assert (environment.site_packages / name).read_bytes() == archive.read(name), name
+                # A wheel's shared data, such as the JupyterLab extension, goes to the root of the environment.
+                shared = name.partition(".data/data/")[2]
+                path = environment.site_packages.parents[2] / shared if shared else environment.site_packages / name
+                assert path.read_bytes() == archive.read(name), name
     assert environment.run("ds101", "--version").stdout == f"ds101 {__version__}\n"
 
 
