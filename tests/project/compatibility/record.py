@@ -36,6 +36,8 @@ from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable,
 from ds101.labs import judge
 from ds101.labs.checking.saved_counterexamples import FOLDER as SAVED_FOLDER
 from ds101.labs.checks_version import VERSIONS
+from ds101.labs.editing.linked_file import create_starter
+from ds101.labs.loading.linked_solution import prepare
 from ds101.labs.loading.submission import parts_in
 from tests.project.compatibility.public import commands, describe, public_names
 from tests.project.compatibility.stage_lines import buggy_solution, record_stages
@@ -45,6 +47,7 @@ FORMAT = 1  # docs/compatibility.md lists the formats of the stored data.
 SOLVED = "lab05-logical-clocks"
 # Together, these labs save test cases, interleavings, trials and an adversary's scripts.
 SAVING_LABS = ("lab01", "lab02", "lab06", "lab09", "lab14")
+LINKED_CODE = "draft = 1"
 WRITTEN_QUESTION = "reflection-telephone"
 GRADER, GRADERS_POINTS, GRADERS_COMMENT = "Łucja", 1.5, '- Name the "second" case; x ≤ y'
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
@@ -199,6 +202,16 @@ def solved_notebook(folder: Path) -> None:
     nbformat.write(solved(released, source, {*tasks, WRITTEN_QUESTION}), folder / f"{SOLVED}.ipynb")
 
 
+def linked_lab(folder: Path) -> None:
+    """Save a lab that is written in a Python file, after an edit has been copied to its notebook."""
+    (folder / "linked-lab").mkdir()
+    notebook = Path(shutil.copy(ROOT / "labs" / SOLVED / f"{SOLVED}.ipynb", folder / "linked-lab"))
+    file = create_starter(notebook)
+    with file.open("a", encoding="utf-8") as stream:
+        stream.write(f"\n# %%\n{LINKED_CODE}\n")
+    prepare(SOLVED[:5], file)
+
+
 def saved_counterexamples(folder: Path) -> None:
     """Save the files that `ds101 check` writes next to some of the buggy solutions."""
     with tempfile.TemporaryDirectory() as temporary:
@@ -244,7 +257,7 @@ def graders_file(address: Path, target: Path) -> None:
     with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium_path()) as browser:
         page = browser.new_page()
         page.goto(address.as_uri())
-        page.wait_for_selector("#grader:focus")
+        page.wait_for_selector("#points:enabled")
         page.keyboard.type(f"{GRADER}\n{GRADERS_POINTS}")
         page.keyboard.press("Tab")
         page.keyboard.insert_text(GRADERS_COMMENT)
@@ -284,6 +297,7 @@ def record(folder: Path) -> None:
     gradebook(folder)
     instructor_files(folder)
     solved_notebook(folder)
+    linked_lab(folder)
     saved_counterexamples(folder)
     course_folder(folder)
     record_stages(folder)
