@@ -16,7 +16,8 @@ class OpenLab:
         (self.file,) = clone.glob(f"labs/{name}*/*.ipynb")
         self.page = page
         self.url = re.sub(r"/lab[^?]*", f"/{route}/{self.file.relative_to(clone)}", address)
-        self.tab = page.locator(".jp-NotebookPanel:visible")
+        # Since JupyterLab 4.7, a background tab keeps its size, so Playwright considers it visible.
+        self.tab = page.locator('.jp-NotebookPanel:visible:not([style*="content-visibility: hidden"])')
         self.panel = self.tab.get_by_role("region", name="Check", exact=True)
         self.status = self.panel.locator(".ds101-bench-status")
         self.task = self.panel.locator(".ds101-bench-menu option:checked")
