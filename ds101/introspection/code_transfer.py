@@ -54,7 +54,12 @@ def pickle_call(function: Callable[..., Any], *arguments: Any) -> bytes:
 
 
 def dump(
-    value: Any, modules: Sequence[ModuleType] = (), sentinels: Sequence[Any] = (), *, has_labs: bool = False
+    value: Any,
+    modules: Sequence[ModuleType] = (),
+    sentinels: Sequence[Any] = (),
+    *,
+    has_labs: bool = False,
+    classes: Sequence[type] = (),
 ) -> bytes:
     """Pickle a value so that `cloudpickle.loads` can load it in any process.
 
@@ -64,12 +69,14 @@ def dump(
         sentinels: Objects that are written as their index, for which `load` substitutes its own. See `is_sentinel`.
         has_labs: Whether the receiver imports an instructor's own lab. Its classes are then sent by name, because
             its checks would not recognize copies of them.
+        classes: Classes that the receiver must have even if the value does not refer to them.
 
     Raises:
         Mistake: If the value uses something that cannot be pickled.
     """
     buffer = io.BytesIO()
-    pickler = _Pickler(buffer, value, sentinels, has_labs)
+    pickler = _Pickler(buffer, (value, classes), sentinels, has_labs)
+    pickler.definitions += classes
     try:
         # The value must come first, because pickling it fills `definitions`.
         pickler.dump(Payload(value, pickler.definitions, modules))
@@ -77,7 +84,7 @@ def dump(
         raise
     except (TypeError, pickle.PicklingError, AttributeError, RecursionError) as error:
         raise Mistake(
-            _describe_unpicklable(value) or f"This value can't be sent to another process: {error}."
+            _describe_unpicklable(pickler.root) or f"This value can't be sent to another process: {error}."
         ) from None
     return buffer.getvalue()
 
@@ -91,7 +98,7 @@ class _Pickler(Pickler):
         self.sentinels = {id(sentinel): index for index, sentinel in enumerate(sentinels)}
         self.root = root
         self.by_value: list[ModuleType] = []
-        self.definitions: list[Any] = []  # The classes and functions from `__main__`.
+        self.definitions: list[Any] = []  # The classes and functions for the receiver's `__main__`.
 
     def dump(self, obj: Any) -> None:
         # cloudpickle keeps one registry of by-value modules for all threads, and clusters may start concurrently.

@@ -18,7 +18,9 @@ from typing import TYPE_CHECKING, Any
 import cloudpickle
 
 from ds101.errors import Mistake
+from ds101.introspection.bytecode import names_used_by
 from ds101.introspection.code_transfer import code_in, dump, local_modules, walk
+from ds101.introspection.pickler import is_pickled_by_value
 from ds101.introspection.source_location import cell_of, definition_of
 from ds101.introspection.user_code import is_user_code
 from ds101.model.node import Node
@@ -59,8 +61,11 @@ def serialize_solution(parts: Parts) -> dict[str, Any]:
         Mistake: If the solution cannot be pickled or is too large. The message names the object responsible.
     """
     # Message annotations must be resolved now, because the judge has no notebook in which to look up their names.
-    discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
-    pickled = _compress(dump(dict(parts), local_modules(list(parts.values())), has_labs=True))
+    types = discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
+    # Other solutions cannot reach a type that they never name, so an abandoned class must not affect their export.
+    classes = list(filter(is_pickled_by_value, types.values())) if _looks_up_subclasses(parts) else []
+    modules = local_modules([*parts.values(), *classes])
+    pickled = _compress(dump(dict(parts), modules, has_labs=True, classes=classes))
     sheet = {"parts": base64.b64encode(pickled).decode(), "sources": _sources(parts)}
     if (size := len(json.dumps(sheet))) > MAX_OUTPUT:
         raise Mistake(
@@ -68,6 +73,10 @@ def serialize_solution(parts: Parts) -> dict[str, Any]:
             f"{MAX_OUTPUT / 1e6:g} MB.{_size_advice(parts)}"
         )
     return sheet
+
+
+def _looks_up_subclasses(parts: Parts) -> bool:
+    return any("__subclasses__" in names_used_by(code) for code in code_in(list(parts.values())))
 
 
 class _Compressed:

@@ -194,6 +194,53 @@ def test_a_set_that_is_not_modified_keeps_its_order_in_a_sandbox():
             assert world.call("n1", Read()).text == "True"
 
 
+UNNAMED_SUBCLASS = """
+import gc
+from ds101 import Message, on
+from ds101.labs.lab06 import Read, Server, Text
+
+class Note(Message):
+    client: str
+
+class UrgentNote(Note):
+    pass
+
+class Store(Server):
+    @on(Read)
+    def read(self, request, client):
+        gc.collect()  # A class does not keep its subclasses alive.
+        self.note = Note.__subclasses__()[0](client)
+        self.storage["note"] = self.note
+        self.send(self.id, self.note)
+
+    @on(Note)
+    def reply(self, note, sender):
+        assert note == self.note == self.storage["note"]
+        self.send(note.client, Text(type(note).__name__))
+"""
+ABANDONED_SUBCLASS = """
+import threading
+LOCK = threading.Lock()
+
+class Abandoned(Note):
+    def lock(self):
+        return LOCK
+"""
+
+
+@pytest.mark.parametrize(
+    "source",
+    [UNNAMED_SUBCLASS, UNNAMED_SUBCLASS.replace("Note.__subclasses__()[0]", "UrgentNote") + ABANDONED_SUBCLASS],
+    ids=["found through its base", "beside a class that cannot be pickled"],
+)
+def test_a_sandbox_has_the_subclass_of_a_message_that_the_solution_uses(source):
+    _, solution = export(source, "lab06")
+    with stub_of(solution, "lab06", "Store") as store, accepting_any_design():
+        for calls in (1, 2):  # The second run continues from a cached state.
+            with Simulation(store, n=1) as world:
+                assert [world.call("n1", Read()).text for _ in range(calls)] == ["UrgentNote"] * calls
+
+
 STORED_DICT = """
 from ds101 import on
 from ds101.labs.lab06 import Read, Refused, Server, Text, Write, Written
