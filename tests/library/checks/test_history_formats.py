@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import random
 import tracemalloc
 from collections import Counter
@@ -140,6 +141,7 @@ def test_a_discarded_form_is_not_an_event() -> None:
 
 
 def peak_bytes(action: Callable[[], object]) -> int:
+    gc.collect()  # This empties the free lists, whose objects would be reused without a traced allocation.
     tracemalloc.start()
     try:
         with suppress(Mistake):
