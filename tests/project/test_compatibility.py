@@ -30,6 +30,8 @@ from ds101.labs import judge
 from ds101.labs.checking.api import reports
 from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
 from ds101.labs.checks_version import VERSIONS
+from ds101.labs.editing.linked_file import outdated_warning
+from ds101.labs.loading.linked_solution import prepare
 from ds101.labs.loading.submission import parts_in
 from ds101.labs.specification import Effort, find_lab
 from tests.project.compatibility import behavior, record
@@ -37,6 +39,7 @@ from tests.project.compatibility.public import commands, find, parameters
 from tests.project.compatibility.record import (
     GRADERS_COMMENT,
     GRADERS_POINTS,
+    LINKED_CODE,
     SOLVED,
     WRITTEN_QUESTION,
     Adder,
@@ -274,6 +277,19 @@ def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(path: 
     *_, (checked, _) = reports(lab, *parts, only=broken_by(solution), effort=Effort(), saved=saved)
     assert checked.broken
     assert checked.from_saved
+
+
+@for_each("linked-lab")
+def test_a_python_file_still_updates_its_notebook_without_a_conflict(recorded: Path, tmp_path):
+    shutil.copytree(recorded, tmp_path, dirs_exist_ok=True)
+    file, notebook = tmp_path / f"{SOLVED}.py", tmp_path / f"{SOLVED}.ipynb"
+    assert outdated_warning("lab05", notebook) == ""
+
+    file.write_text(file.read_text(encoding="utf-8").replace(LINKED_CODE, "final = 2"), encoding="utf-8")
+    prepare("lab05", file)
+    sources = ["".join(cell["source"]) for cell in json.loads(notebook.read_bytes())["cells"]]
+    assert "final = 2" in sources
+    assert LINKED_CODE not in sources
 
 
 def archived_files(path: Path) -> dict[str, bytes]:
