@@ -28,7 +28,7 @@ from ds101 import Simulation, Trace, __version__
 from ds101.draw import steps_of
 from ds101.labs import judge
 from ds101.labs.checking.api import reports
-from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
+from ds101.labs.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, Saved, SavedCounterexamples
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.editing.linked_file import outdated_warning
 from ds101.labs.loading.linked_solution import prepare
@@ -58,11 +58,7 @@ SAMPLES = (
     "cluster.json", "commands.json", "course.tar.xz", "exam/seed.json", "gradebook.sql", "graders-file.csv",
     "my-labs", "names.txt", "replays.json", "saved-counterexamples", "settings.txt", "simulation.json", "stages",
 )  # fmt: skip
-REPLAYS = [
-    pytest.param(release, saved, id=f"{release.name} {saved['lab']} {saved['line'][:50]}")
-    for release in RELEASES
-    for saved in json.loads((release / "replays.json").read_bytes())
-]
+SAVED_COUNTEREXAMPLES = [path for release in RELEASES for path in sorted(release.glob("saved-counterexamples/*.json"))]
 # Release 0.9.0 labeled this value as forgotten, although the restart recovered it from storage.
 RECOVERY = "n1        ✗ crashed: SIGKILL during Request; restarts   charges {} → {'A': 1}"
 CORRECTED_STEPS = {f"{RECOVERY}   ← forgotten": RECOVERY}
@@ -101,6 +97,32 @@ def for_each(pattern: str = "") -> pytest.MarkDecorator:
         return pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
     paths = [path for release in RELEASES for path in release.glob(pattern)]
     return pytest.mark.parametrize("recorded", paths, ids=lambda path: f"{path.parent.name} {path.name}")
+
+
+def for_each_replay() -> pytest.MarkDecorator:
+    """Run a test on each replay line. If releases have recorded identical samples, only the newest one's runs."""
+    cases = {}
+    for release in RELEASES:
+        for saved in json.loads((release / "replays.json").read_bytes()):
+            solution = (release / f"{saved['lab']}.py").read_bytes()
+            name = f"{release.name} {saved['lab']} {saved['line'][:50]}"
+            cases[solution, json.dumps(saved)] = pytest.param(release, saved, id=name)
+    return pytest.mark.parametrize(("release", "saved"), list(cases.values()))
+
+
+def for_each_saved_counterexample() -> pytest.MarkDecorator:
+    """Run a test on the newest file of each counterexample. A separate test reads the copies of all releases."""
+    cases = {}
+    for path in SAVED_COUNTEREXAMPLES:
+        solution = (path.parents[1] / f"{path.name[:5]}.py").read_bytes()
+        # These two fields decide only whether and when a counterexample is retried.
+        entry = json.loads(path.read_bytes()) | {"time": None, "version": None}
+        cases[solution, json.dumps(entry)] = path
+    return pytest.mark.parametrize("path", list(cases.values()), ids=release_and_lab)
+
+
+def release_and_lab(path: Path) -> str:
+    return f"{path.parents[1].name} {path.name[:5]}"
 
 
 def incompatibility(entry: str) -> str:
@@ -234,7 +256,7 @@ def test_a_seed_still_produces_the_same_run(release):
 
 @pytest.mark.in_make_test(NEWEST)
 @pytest.mark.cluster
-@pytest.mark.parametrize(("release", "saved"), REPLAYS)
+@for_each_replay()
 def test_a_replay_line_still_produces_the_same_steps(release, saved):
     parts = parts_in(release / f"{saved['lab']}.py", saved["lab"])
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
@@ -254,12 +276,20 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
         assert finding.verdict.name == saved["verdict"]
 
 
+@pytest.mark.parametrize("path", SAVED_COUNTEREXAMPLES, ids=release_and_lab)
+def test_a_saved_counterexample_is_still_read_and_selected(path: Path, tmp_path, monkeypatch):
+    lab = find_lab(path.name[:5])
+    entry = json.loads(path.read_bytes())
+    monkeypatch.delenv(IGNORE_SAVED)
+    shutil.copytree(path.parent, tmp_path / FOLDER)
+    assert SavedCounterexamples(lab, tmp_path).last_line(lab.properties) == entry["shown"]
+
+    monkeypatch.setitem(VERSIONS, lab.name, int(entry["version"]))
+    assert SavedCounterexamples(lab, tmp_path).to_retry(lab.properties) == [Saved(**entry)]
+
+
 @pytest.mark.cluster
-@pytest.mark.parametrize(
-    "path",
-    [path for release in RELEASES for path in sorted(release.glob("saved-counterexamples/*.json"))],
-    ids=lambda path: f"{path.parents[1].name} {path.name[:5]}",
-)
+@for_each_saved_counterexample()
 def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(path: Path, tmp_path, monkeypatch):
     recorded, lab = path.parent, path.name[:5]
     entry = json.loads(path.read_bytes())
@@ -371,13 +401,14 @@ def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
 
 
 @pytest.mark.in_make_test(NEWEST)
-@pytest.mark.subprocess
 @pytest.mark.needs("linux")
 @for_each("exam")
 def test_an_exam_folder_still_produces_the_same_exams(recorded: Path, tmp_path):
+    from course_folders import ds101  # In one process, the releases share the searches behind the questions.
+
     seed = json.loads((recorded / "seed.json").read_bytes())
     shutil.copytree(recorded, tmp_path / "exam")
-    run_module(tmp_path, "ds101", "exam", "--count", str(len(seed["digests"])), "--output", "exam")
+    ds101(tmp_path, "exam", "--count", str(len(seed["digests"])), "--output", "exam")
     assert (tmp_path / "exam/answer-key.html").is_file()
     assert json.loads((tmp_path / "exam/seed.json").read_bytes()).items() >= seed.items()
 
