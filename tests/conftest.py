@@ -5,6 +5,7 @@ import shutil
 import signal
 import sys
 from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -49,6 +50,15 @@ def _restore_signal_handlers() -> None:
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if collect_ignore_glob:
         terminalreporter.write_line("The tests of the autograder were left out, because grading needs Linux.")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def cached_command_parameters() -> Iterator[None]:
+    """Read each command's annotations once. `CliRunner` would evaluate those of all commands for every invocation."""
+    with pytest.MonkeyPatch.context() as patch:
+        if typer := sys.modules.get("typer.main"):
+            patch.setattr(typer, "get_params_from_function", cache(typer.get_params_from_function))
+        yield
 
 
 @pytest.fixture(scope="session")

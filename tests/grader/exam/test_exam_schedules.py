@@ -13,8 +13,8 @@ from autograder.exam.pages import printable_page
 from autograder.exam.questions import EDITIONS
 from autograder.exam.variants import draw_exam, numbered_students, select_types
 from ds101 import explore
-from ds101.practice.questions.program import Program
 from ds101.practice.questions.protocols import PROTOCOLS
+from ds101.practice.questions.schedules import _program
 
 pytestmark = pytest.mark.slow
 NAME = "breaking-schedule"
@@ -37,7 +37,8 @@ def test_only_the_third_edition_has_the_question():
 @pytest.mark.extended
 @pytest.mark.parametrize("protocol", PROTOCOLS, ids=lambda protocol: "-".join(protocol.nodes))
 def test_only_the_marked_bugs_break_a_protocol(protocol):
-    correct, *buggy = (Program(protocol, code) for code in protocol.versions())
+    # Finding the schedules of a program takes seconds, so this test shares them with the exam.
+    correct, *buggy = (_program(protocol, code) for code in protocol.versions())
 
     def holds_while_all_run(view):
         return view.up != view.nodes or protocol.holds(view)
