@@ -64,7 +64,10 @@ class Prepared:
         """Return the grades to record for the result of this job."""
         validated = (validate_score(question, result) for question in self.job.questions)
         grades = apply_review_reasons(validated, self.review_reasons)
-        return tuple(self.saved_run.review(self._note_stub(grade), result.python) for grade in grades)
+        return tuple(
+            self.saved_run.review(self._note_stub(grade), result.python, question.edition)
+            for grade, question in zip(grades, self.job.questions, strict=True)
+        )
 
     def _note_stub(self, grade: QuestionGrade) -> QuestionGrade:
         """Add a note if "to do" would suggest that the student wrote nothing."""
