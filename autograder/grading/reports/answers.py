@@ -180,8 +180,20 @@ def _answer_view(course: Course, lab: str, question: Question, answer: Answer, o
         "authors": answer.authors if options.names else "",
         "grade": grade,
         "source": _source_of(answer),
+        "last_graded": _last_graded(answer),
         "disagreement": standing if agreed_points(standing) is None else [],
     }
+
+
+def _last_graded(answer: Answer) -> str:
+    """Return the time of the newest imported entry in JavaScript's format, or "" if there is none."""
+    times = [
+        entry.graded or imported.time
+        for imported in answer.imports
+        for entry in imported.entries
+        if entry.version == answer.version
+    ]
+    return f"{max(times).isoformat(timespec='milliseconds')}Z" if times else ""
 
 
 def _source_of(answer: Answer) -> str:

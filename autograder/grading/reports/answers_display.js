@@ -10,6 +10,7 @@ import {
   isUnsaved,
   offeredPoints,
   questions,
+  yieldsToGradebook,
 } from "./answers_state.js";
 import { deductionsIn, ownText, paragraphsOf, rubricPoints } from "./grade_comments.js";
 
@@ -92,17 +93,18 @@ function statusOf(answer) {
   if (hasInvalidPoints(answer)) {
     return `Enter a number from 0 to ${answer.question.maximum}.`;
   }
-  if (answer.outdatedEntry && !answer.entry) {
-    const { points, comment } = answer.outdatedEntry;
+  const outdated = answer.entry ? null : answer.outdatedEntry;
+  const earlier = outdated ? `Your earlier grade: ${outdated.points || "none"}.` : "";
+  if (outdated && outdated.version !== answer.version && !yieldsToGradebook(answer, outdated)) {
     const work = answer.question.isCheck ? "submission" : "answer";
-    return `This ${work} or its maximum has changed. Your earlier grade: ${points || "none"}. ${comment}`;
+    return `This ${work} or its maximum has changed. ${earlier} ${outdated.comment}`;
   }
   if (answer.points !== "") {
     const action = answer.question.isCheck ? "enter the points again" : "change it, or press Enter to confirm it";
     const request = answer.review && !answer.entry ? ` It needs review: ${action}.` : "";
-    return `The gradebook has ${answer.points}, entered ${answer.source}.${request}`;
+    return `The gradebook has ${answer.points}, entered ${answer.source}.${request} ${earlier}`;
   }
-  return "";
+  return earlier;
 }
 
 /** Describe the missed items, so that a screen reader announces them and adjusted points stand out. */

@@ -31,17 +31,37 @@ export function isDecision(grade, question) {
   return Boolean(grade?.points) && !isCompletion(grade.comment, question);
 }
 
-/** Return whether an entry is completion credit for an answer that has a grader's decision in the gradebook. */
+export function numberOf(points) {
+  return points === "" ? null : Number(points.replace(",", "."));
+}
+
+function isInGradebook(answer, entry) {
+  return numberOf(entry.points) === numberOf(answer.points) && entry.comment === answer.comment;
+}
+
+/** Return whether the gradebook has corrected an entry. One that is in no file is always kept. */
+function isCorrected(answer, entry) {
+  if (!entry.isSaved || !entry.time || isInGradebook(answer, entry)) {
+    return false;
+  }
+  // Formgrader and spreadsheets leave the time as it is, so of two versions with the same time, the edited one is newer.
+  return entry.time < answer.lastGraded || (entry.time === answer.lastGraded && !entry.isEdited);
+}
+
+/** Return whether the gradebook's grade counts instead of an entry. Completion credit always yields to a decision. */
 export function yieldsToGradebook(answer, entry) {
-  const isDecided = isDecision(answer, answer.question) || Boolean(answer.isDisputed);
-  return isDecided && isCompletion(entry.comment, answer.question);
+  const { question } = answer;
+  if (isCompletion(entry.comment, question) && (isDecision(answer, question) || answer.isDisputed)) {
+    return true;
+  }
+  return isCorrected(answer, entry) && !(isDecision(entry, question) && isCompletion(answer.comment, question));
 }
 
 export function loadEntry(answer) {
-  const stored = load(GRADE_KEY + answer.id);
-  const entry = stored && !yieldsToGradebook(answer, stored) ? stored : null;
-  answer.entry = entry?.version === answer.version ? entry : null;
-  answer.outdatedEntry = answer.entry ? null : entry;
+  const entry = load(GRADE_KEY + answer.id);
+  const isCurrent = entry?.version === answer.version && !yieldsToGradebook(answer, entry);
+  answer.entry = isCurrent ? entry : null;
+  answer.outdatedEntry = isCurrent ? null : entry;
 }
 
 export function storeEntry(answer, entry) {
@@ -49,10 +69,10 @@ export function storeEntry(answer, entry) {
   store(GRADE_KEY + answer.id, entry);
 }
 
-export function enterGrade(answer, { points, comment }) {
+export function enterGrade(answer, { points, comment, pointsTime }) {
   const time = new Date().toISOString();
-  const pointsTime = (answer.entry?.points === points && answer.entry.pointsTime) || time;
-  storeEntry(answer, { version: answer.version, points, comment, grader: current.grader, time, pointsTime });
+  const { version } = answer;
+  storeEntry(answer, { version, points, comment, grader: current.grader, time, pointsTime: pointsTime || time });
 }
 
 /** Return the points and comment that were entered here, or else those in the gradebook. */
@@ -86,8 +106,7 @@ export function isUnsaved(answer) {
   if (!entry || entry.isSaved) {
     return false;
   }
-  const isInGradebook = entry.points === answer.points && entry.comment === answer.comment;
-  return !isInGradebook || (Boolean(answer.review) && entry.points !== "");
+  return !isInGradebook(answer, entry) || (Boolean(answer.review) && entry.points !== "");
 }
 
 /** Return the points that one key gives: the maximum, or a check's proposed points, which may be missing. */

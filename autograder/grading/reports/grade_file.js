@@ -105,14 +105,16 @@ function entryOf(row) {
   const text = row.points.trim().replace(/^'/, "");
   const number = Number(text.replace(",", "."));
   const points = text && Number.isFinite(number) ? String(number) : text;
+  const restoredComment = restoreText(row.comment, comment);
   return {
     version: row.version.trim().toLowerCase(),
     points,
-    comment: restoreText(row.comment, comment),
+    comment: restoredComment,
     grader: restoreText(row.grader, grader),
     time: /^\d{4}-.*Z$/.test(row.graded_at ?? "") ? row.graded_at : "",
     pointsTime: points === savedPoints ? pointsTime : "",
     backup: row.backup, // It is saved again as it is, so that the import still recognizes a spreadsheet's corrections.
+    isEdited: points !== savedPoints || restoredComment !== comment,
     isSaved: true,
   };
 }

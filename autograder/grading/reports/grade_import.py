@@ -216,6 +216,8 @@ def _print_plan(plan: Plan, lab: str, out: Console) -> None:
     lines += [
         f"Skipped {row}: it was imported before, and its grade has been corrected since." for row in plan.outdated
     ]
+    if plan.outdated:
+        lines.append(f"To go back to a skipped grade, enter it on a new page from `ds101 answers {short_name(lab)}`.")
     lines += [f"Refused {refusal}" for refusal in plan.refusals]
     for change in plan.held:
         grades = [f"{entry.grader} gave {entry.points:g} in {entry.file}" for entry in change.graded_entries]

@@ -1,6 +1,14 @@
 // Converting the grading page's entries to the rows of its CSV file, and merging a file's entries into the page.
 
-import { answersById, current, hasValidPoints, isDecision, storeEntry, yieldsToGradebook } from "./answers_state.js";
+import {
+  answersById,
+  current,
+  hasValidPoints,
+  isDecision,
+  numberOf,
+  storeEntry,
+  yieldsToGradebook,
+} from "./answers_state.js";
 import { isCompletion, joinParagraphs, ownText, paragraphsOf } from "./grade_comments.js";
 import { asText, backupOf } from "./grade_file.js";
 
@@ -18,7 +26,7 @@ function excerptOf(answer) {
 export function rowOf(answer) {
   const { points = "", comment = "", time = "", pointsTime = "", backup } = answer.entry ?? {};
   const grader = answer.entry?.grader || current.grader;
-  const number = points && hasValidPoints(answer) ? String(Number(points.replace(",", "."))) : "";
+  const number = points && hasValidPoints(answer) ? String(numberOf(points)) : "";
   return {
     lab: asText(document.body.dataset.lab),
     question: asText(answer.question.name),
@@ -75,7 +83,7 @@ export function addEntries(entries) {
     if (!answer) {
       outcome = "Skipped because their answers are not on this page";
     } else if (hasNewerEntry(answer, entry) || yieldsToGradebook(answer, entry)) {
-      outcome = "Skipped because this browser has a newer grade, or another grader's";
+      outcome = "Skipped because this page has a newer grade, or another grader's";
     } else if (entry.version === answer.version) {
       storeEntry(answer, withTypedComment(answer, entry));
     } else {

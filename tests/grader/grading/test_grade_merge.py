@@ -91,11 +91,39 @@ def test_a_later_comment_on_the_page_keeps_the_corrected_points():
 
 
 @pytest.mark.parametrize("correction", [(1.5, "Good."), (0.5, "Reworded."), (0.5, ""), (None, "")])
-def test_a_repeated_row_does_not_undo_a_correction_in_formgrader(correction):
+@pytest.mark.parametrize("overwrite", [False, True])
+def test_a_repeated_row_does_not_undo_a_correction_in_formgrader(correction, overwrite):
     book, original = Book(), row("Ann", 0.5, 0, "Good.")
     book.load(original)
     book.points, book.comment = correction
-    assert book.load(original) == correction
+    assert book.load(original, overwrite=overwrite) == correction
+
+
+@given(st.lists(st.tuples(ENTRIES, st.booleans()), min_size=1, max_size=5))
+def test_a_repeated_row_changes_only_a_held_grade(imports):
+    book, rows = Book(), []
+    for minute, ((grader, points, comment), overwrite) in enumerate(imports):
+        rows.append(row(grader, points, minute, comment))
+        result = book.load(rows[-1], overwrite=overwrite)
+    for repeated in rows:
+        assert book.load(repeated, overwrite=result != HELD) == result
+
+
+@pytest.mark.parametrize("overwrite", [False, True])
+@pytest.mark.parametrize(("name", "minute", "comment"), [("Ann", 0, ""), ("Ann", 5, "Why?"), ("Ann Lee", 0, "")])
+def test_only_points_that_are_entered_again_replace_another_graders_correction(name, minute, comment, overwrite):
+    book = Book()
+    book.load(row("Ann", 1, 0, points_entered=0))
+    book.load(row("Bob", 2, 1, "Fine."), overwrite=True)
+    assert book.load(row(name, 1, minute, comment, points_entered=0), overwrite=overwrite) == (2, "Fine.")
+    assert book.load(row(name, 1, 6, points_entered=6), overwrite=True) == (1, "")
+
+
+def test_repeated_credit_does_not_return_after_formgrader_has_removed_it():
+    book, credit = Book(), row("Ann", 2, 0, CREDIT)
+    book.load(credit)
+    book.points, book.comment = HELD
+    assert book.load(credit, overwrite=True) == HELD
 
 
 def test_a_choice_survives_the_files_that_disagreed():

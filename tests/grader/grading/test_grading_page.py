@@ -80,6 +80,7 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     assert page.is_visible("#storage-warning")
     assert page.inner_text("#total").strip() == "3 of 3 graded"
     assert "entered by Łucja on 20" in page.inner_text("#status")
+    assert page.get_attribute("article:visible", "data-last-graded") in filter(None, cells)
 
     # Chromium discards the writes of a page that opens its storage too early.
     page = context.new_page()

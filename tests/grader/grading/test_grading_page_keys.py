@@ -113,6 +113,38 @@ def test_a_class_of_500_is_graded_with_items_credit_and_proposed_points(page: Pa
     assert "Your earlier grade: 0." in page.inner_text("#status")
 
 
+def test_the_keys_work_outside_the_text_fields_and_full_points_remove_the_items(page: Page, tmp_path: Path) -> None:
+    open_page(page, tmp_path, question("why", [answer(comment="Kept."), *[answer()] * 3]))
+    for keys in ("a", "2", "\n", "=", "b", "1.5", "\n"):
+        page.click("#position")
+        page.keyboard.type(keys)
+    for selector in ("#grader", "#credit-rest"):
+        page.click(selector)
+        page.keyboard.type("a=1")
+    page.keyboard.press("Escape")
+    page.focus("#next")
+    page.keyboard.type("c")
+    expected = [("2", "Kept."), ("2", ""), ("1.5", deduction(RUBRIC[1])), ("1.33", deduction(RUBRIC[2]))]
+    assert saved_grades(page, tmp_path / "grades.csv") == expected
+
+
+def test_a_saved_entry_yields_to_a_newer_grade_in_the_gradebook(page: Page, tmp_path: Path) -> None:
+    before, now, later = (f"2026-03-0{day}T00:00:00.000Z" for day in (1, 2, 3))
+    page.clock.set_fixed_time(now)
+    page.on("dialog", lambda dialog: dialog.accept())
+    open_page(page, tmp_path, question("why", [answer()] * 5))
+    page.keyboard.type("1\n" * 4)
+    saved_grades(page, tmp_path / "first.csv")
+    page.keyboard.type("1")  # This entry is in no file.
+    gradebook = [(2, later), (2, now), (1, now), (2, before), (2, later)]
+    open_page(page, tmp_path, question("why", [answer(points, last_graded=time) for points, time in gradebook]))
+    assert page.input_value("#points") == "2"
+    assert "Your earlier grade: 1." in page.inner_text("#status")
+    page.set_input_files("#file", tmp_path / "first.csv")
+    page.wait_for_selector("#status:has-text('Grades loaded: 2.')")
+    assert [points for points, _ in saved_grades(page, tmp_path / "second.csv")] == ["", "", "1", "1", "1"]
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize("maximum", [0, 1, 7.5, 12])
 def test_the_page_and_the_report_find_the_same_items_in_a_comment(page: Page, tmp_path: Path, maximum: float) -> None:
