@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from pathlib import Path
 
 import msgspec
 from msgspec.structs import replace
@@ -24,7 +25,7 @@ def edition_notices(course: Course, *, repeat: bool = False) -> Iterator[str]:
     """Yield the warnings about a course's edition, and announce a newer one once, or again if `repeat` is set."""
     if not uses_checks(course):
         return
-    edition, history = course.edition, _read_history(course)
+    edition, history = course.edition, _read_history(course.root)
     if edition != NEWEST and (repeat or history.announced != NEWEST):
         _write_history(course, replace(history, announced=NEWEST))
         yield (
@@ -32,7 +33,7 @@ def edition_notices(course: Course, *, repeat: bool = False) -> Iterator[str]:
             f'c.Ds101.edition = "{NEWEST}" in {course.settings_file}, which can raise or lower scores. '
             'See "Change the edition" in docs/instructors/upgrading.md.'
         )
-    if (bundled := history.bundle or _unrecorded_bundle(course)) not in ("", edition):
+    if (bundled := last_bundle_edition(course.root)) not in ("", edition):
         yield (
             f"Warning: this course grades with edition {edition} of the checks, but its last bundle has edition "
             f"{bundled}, so students may see other points. Run `ds101 release` and give them the new bundle, or set "
@@ -48,7 +49,7 @@ def edition_notices(course: Course, *, repeat: bool = False) -> Iterator[str]:
 def remember_bundle(course: Course) -> None:
     """Record the edition of the bundle that was just written, which may be outside the course."""
     if uses_checks(course):
-        _write_history(course, replace(_read_history(course), bundle=course.edition))
+        _write_history(course, replace(_read_history(course.root), bundle=course.edition))
 
 
 def uses_checks(course: Course) -> bool:
@@ -60,22 +61,24 @@ def uses_checks(course: Course) -> bool:
     return False
 
 
-def _unrecorded_bundle(course: Course) -> str:
-    """Return the edition of the newest bundle in dist/, or "" if there is none. Earlier releases kept no history."""
-    archives = [path for pattern in DEFAULT_BUNDLES for path in course.root.glob(pattern)]
+def last_bundle_edition(root: Path) -> str:
+    """Return the edition of a course's last bundle, or "" if there is none."""
+    if recorded := _read_history(root).bundle:
+        return recorded
+    archives = [path for pattern in DEFAULT_BUNDLES for path in root.glob(pattern)]  # Earlier releases kept no history.
     if not archives:
         return ""
     newest = max(archives, key=lambda path: path.lstat().st_mtime)
     return bundle_edition(newest.with_suffix("")) or FIRST
 
 
-def _read_history(course: Course) -> _History:
+def _read_history(root: Path) -> _History:
     with suppress(OSError, ValueError, msgspec.DecodeError):
-        return msgspec.json.decode((course.root / FILE).read_bytes(), type=_History)
+        return msgspec.json.decode((root / FILE).read_bytes(), type=_History)
     return _History()
 
 
 def _write_history(course: Course, history: _History) -> None:
-    if history != _read_history(course):
+    if history != _read_history(course.root):
         with suppress(OSError):  # In a read-only course, a notice merely appears again.
             (course.root / FILE).write_bytes(msgspec.json.encode(history))

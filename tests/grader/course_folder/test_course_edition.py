@@ -11,6 +11,7 @@ from nbgrader.api import Gradebook
 from traitlets.config import Config
 
 from autograder.course_folder.clone import release_of
+from autograder.course_folder.creation import create_course
 from autograder.gradescope.archive import _scoring_configuration
 from autograder.grading.assignments.source import open_source
 from autograder.grading.course import Course, open_course
@@ -41,8 +42,27 @@ def test_only_a_new_course_gets_the_newest_edition(tmp_path):
         ds101(tmp_path, "init", ".")
         assert local_edition(tmp_path) == NEWEST
     (tmp_path / "my_course.py").unlink()
-    ds101(tmp_path, "init", ".")
+    assert "edition 1.1" in ds101(tmp_path, "init", ".").stdout
     assert local_edition(tmp_path) == "1.1"
+
+
+def test_restored_settings_have_the_edition_of_the_latest_grade_or_else_of_the_last_bundle(course, tmp_path):
+    folder = tmp_path / "folder"
+    list(create_course(folder))
+
+    def restored_edition():
+        (folder / "my_course.py").unlink()
+        list(create_course(folder))
+        return local_edition(folder)
+
+    remember_bundle(Course(folder, Config({"Ds101": {"edition": NEWEST}})))
+    assert restored_edition() == NEWEST
+    for student, edition in [("ada", "1.1"), ("bob", NEWEST)]:
+        change(course, edition)
+        submit(course, student)
+        run(course)
+        shutil.copy(course.root / "gradebook.db", folder)
+        assert restored_edition() == edition
 
 
 @pytest.mark.parametrize(("setting", "edition"), [("", "1.1"), ('c.Ds101.edition = "1.2"', "1.2")])
