@@ -9,6 +9,8 @@ import sys
 import pytest
 from paths import ROOT
 
+from ds101.labs.editions import NEWEST
+
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
@@ -32,24 +34,27 @@ def test_the_instructors_commands_give_the_sample_submission_the_documented_scor
     section = README.split("## Grade a sample submission\n")[1].split("\n## ")[0]
     (commands,) = re.findall(r"```sh\n(.*?)```", section, re.S)
     (points,) = re.findall(r"gets (\d+) of \1 points", section)
+    clone = tmp_path / "clone"
+    shutil.copytree(ROOT / "solutions/lab01-framing", clone / "solutions/lab01-framing")
     for name in ("Makefile", "maintain.mk", "start.py", "nbgrader_config.py"):
-        shutil.copy(ROOT / name, tmp_path)
-    for name in ("solutions", "labs"):
-        shutil.copytree(ROOT / name, tmp_path / name)
-    (tmp_path / ".venv").symlink_to(sys.prefix)  # start.py installs nothing into a linked environment.
+        shutil.copy(ROOT / name, clone)
+    (clone / ".venv").symlink_to(sys.prefix)  # start.py installs nothing into a linked environment.
     # A reader has not activated the environment, and is not inside another make.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")}
     environment["PATH"] = os.pathsep.join(path for path in os.get_exec_path() if path != f"{sys.prefix}/bin")
     environment["PYTHON"] = sys.executable  # The system's python3 may be too old.
+    files = set(clone.iterdir())
 
     run = subprocess.run(
-        ["sh", "-ec", commands], cwd=tmp_path, env=environment, input="", capture_output=True, text=True, check=False
+        ["sh", "-ec", commands], cwd=clone, env=environment, input="", capture_output=True, text=True, check=False
     )
 
     assert run.returncode == 0, run.stdout + run.stderr
     assert "Waiting for manual review: 3 written answers." in run.stdout
-    (page,) = tmp_path.glob("feedback/ada/*/*.html")
+    (page,) = tmp_path.glob("ds101-sample/feedback/ada/*/*.html")
     assert f"Score: {points}.0 / " in page.read_text(encoding="utf-8")
+    assert f"edition {NEWEST}" in page.read_text(encoding="utf-8")
+    assert set(clone.iterdir()) == files, "An instructor's file would change the edition of the clone's checks."
 
 
 @pytest.mark.cluster
