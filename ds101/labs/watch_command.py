@@ -34,7 +34,7 @@ POLL_INTERVAL = 0.05  # seconds
 CLEANUP_TIME = 0.5  # The seconds that a stopped check's processes get to remove their files and exit.
 WAITING = "Save to check again, or press Ctrl+C to stop."
 
-Check = Callable[..., bool]  # This is `check_file` with all arguments but `path` and `cells`.
+Check = Callable[..., bool]  # This is `check_file` with all arguments but `path`, `cells` and `notes`.
 Stamps = dict[Path, tuple[int, ...]]
 
 
@@ -95,20 +95,20 @@ class _Watcher:
             if self._begin((saves, str(mistake))):
                 _say(str(mistake), WAITING)
             return
-        if self._begin((saves, code, solution.notes)):
+        # Copying saves the notebook, after which the note about its previous code is gone. That is no new input.
+        if self._begin((saves, code, () if solution.cells else solution.notes)):
             _say(*solution.notes)
             self._running = self._spare
             self._running.send(solution)
             self._spare = _CheckProcess(self._lab, self._check)
 
     def _begin(self, inputs: object) -> bool:
-        """If the inputs are new, stop the previous check, start a new screen, and return True."""
+        """If the inputs are new, stop the previous check, print a heading, and return True."""
         if inputs == self._inputs:
             return False
         self._stop_check()
         if self._inputs is not None:
             _say("")
-            Console().clear()
         self._inputs = inputs
         _say(f"=== {time.strftime('%H:%M:%S')} Checking {self._path} ===")
         return True
@@ -117,6 +117,7 @@ class _Watcher:
         if self._running:
             self._running.stop()
             self._running = None
+            Console(stderr=True).show_cursor()  # A check hides the cursor while it shows its status.
 
 
 class _CheckProcess:
@@ -173,7 +174,7 @@ def serve() -> None:
     kill_on_parent_exit(SimpleNamespace(pid=watcher, sentinel=sentinel))
     sys.dont_write_bytecode = True  # Cached bytecode would hide a second edit of a module within the same second.
     try:
-        check(path=solution.path, cells=solution.cells)
+        check(path=solution.path, cells=solution.cells, notes=solution.notes)
     except Ds101Error as error:
         _say(str(error))
 

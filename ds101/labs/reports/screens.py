@@ -15,7 +15,7 @@ from ds101.labs.reports.card.html_layout import card_html, footer_html
 from ds101.labs.reports.card.metadata import card_metadata
 from ds101.labs.reports.card.model import Card, Footer
 from ds101.labs.reports.card.news import about_old_code
-from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, note_text, points_text
+from ds101.labs.reports.card.text_layout import body_text, card_text, head_text, note_text, points_text, recap_text
 from ds101.labs.reports.report import Report
 from ds101.labs.reports.results import POINTS_KEY
 from ds101.labs.reports.standing import Standing
@@ -32,6 +32,12 @@ def open_screen(warning: str = "") -> Iterator[Notebook | Terminal]:
     else:
         with closing(Terminal(warning)) as terminal:
             yield terminal
+
+
+def print_recap(*paragraphs: str) -> None:
+    """Repeat text that has probably scrolled off the screen. Redirected output does not need this."""
+    if sys.stdout.isatty() and any(paragraphs):
+        print(printable("\n".join(["", *filter(None, paragraphs)])), flush=True)
 
 
 @dataclass(frozen=True, repr=False)
@@ -125,15 +131,19 @@ class Terminal:
         # The stream is fixed, because a run redirects `sys.stderr` to collect the student's output.
         self._status = Console(file=sys.stderr).status("", spinner="line", refresh_per_second=4)
         self._draft = ""
+        self._recap = ""
         self._polling_note = ""
         self._warning = warning
         self._printed: list[str] = []
 
     def show_card(self, card: Card) -> None:
-        """Print the final card."""
+        """Print the final card, and keep its problem on the screen while the points are counted."""
         card = about_old_code(card, self._warning)
         notes = tuple(note for note in card.notes if note != self._polling_note)
         self._print(head_text(card), body_text(replace(card, notes=notes)))
+        self._recap = recap_text(card)
+        if self._recap:
+            self._show_status("Counting points…")
 
     def show_head(self, card: Card) -> None:
         """Print the headline and the hint of a card whose evidence is not ready."""
@@ -149,16 +159,12 @@ class Terminal:
 
     def show_progress(self, report: Report) -> None:
         """Print a new note about polling, and update the status unless the output is redirected."""
-        from rich.text import Text
-
         if report.polling_note != self._polling_note:
             self._polling_note = report.polling_note
             self._print(note_text(report.polling_note))
-        if self._status.console.is_terminal and report.current:
+        if report.current:
             count = f"{len(report.findings)} of {len(report.asked)} checked"
-            progress = plain(f"{count} · {report.current.display_name}: {report.progress_message}")
-            self._status.update(Text(printable(f"{progress}\n{self._draft}".rstrip())))
-            self._status.start()
+            self._show_status(f"{count} · {report.current.display_name}: {report.progress_message}")
 
     def show_points(self, report: Report, standing: Standing | None) -> None:
         """Print the score, or all of a verbose report."""
@@ -171,11 +177,21 @@ class Terminal:
             self._print(points_text(report, report.card, standing))
 
     def abandon(self, *, keep_card: bool) -> None:
-        """Do nothing: the status removes itself, and no score has been printed."""
+        """Replace the status with the problem, if there is one. No score has been printed."""
+        self.close()
+        print_recap(self._recap)
 
     def close(self) -> None:
         """Erase the status."""
         self._status.stop()
+
+    def _show_status(self, progress: str) -> None:
+        from rich.text import Text
+
+        if self._status.console.is_terminal:
+            status = f"{plain(progress)}\n{self._recap or self._draft}"
+            self._status.update(Text(printable(status.rstrip())))
+            self._status.start()
 
     def _print(self, *paragraphs: str) -> None:
         """Print the paragraphs that have not been printed yet."""
