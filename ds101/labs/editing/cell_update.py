@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from copy import deepcopy
 from difflib import SequenceMatcher
 from itertools import takewhile
@@ -20,6 +20,18 @@ Cell = dict[str, Any]
 FROM_FILE = "ds101_from_file"  # A cell with this metadata belongs to the file, whatever it contains.
 PICTURE = re.compile(r"from ds101[\w.]* import (\w+)\n+\1\(\)")
 EXTRA_CHECK = re.compile(r"(seed, size = .*\s+)?check\(.*(\n[ )].*)*")
+HEADING = re.compile(r"^## ", re.MULTILINE)
+
+
+def end_of_warm_up(cells: list[Cell]) -> int:
+    """Return the index of the heading that follows the lab's warm-up, or 0 if the lab has no warm-up."""
+    has_begun = False
+    for index, cell in enumerate(takewhile(lambda cell: not _name(cell), cells)):
+        if cell["cell_type"] == "code":
+            has_begun |= "check_warm_up" in _source(cell)
+        elif has_begun and HEADING.search(_source(cell)):
+            return index
+    return 0
 
 
 def sections_of(cells: list[Cell]) -> dict[int, Section]:
@@ -184,19 +196,18 @@ def _names_read(code: str) -> set[str]:
 
 def _names_defined(code: str) -> dict[str, int]:
     """Return the line of each top-level definition, by its name."""
-    lines = {}
-    for statement in statements_in(code):
-        match statement:
-            case (
-                ast.FunctionDef(name)
-                | ast.ClassDef(name)
-                | ast.Assign([ast.Name(name)])
-                | ast.AnnAssign(ast.Name(name))
-            ):
-                lines[name] = statement.lineno
-            case ast.Import(aliases) | ast.ImportFrom(_, aliases):
-                lines |= dict.fromkeys(map(_bound_name, aliases), statement.lineno)
-    return lines
+    return dict(_bindings(statements_in(code)))
+
+
+def _bindings(nodes: Iterable[ast.AST]) -> Iterator[tuple[str, int]]:
+    for node in nodes:
+        match node:
+            case ast.FunctionDef(name) | ast.AsyncFunctionDef(name) | ast.ClassDef(name) | ast.Name(name, ast.Store()):
+                yield name, node.lineno
+            case ast.alias():
+                yield _bound_name(node), node.lineno
+            case _ if not isinstance(node, ast.Lambda | ast.comprehension):  # Their variables are local.
+                yield from _bindings(ast.iter_child_nodes(node))
 
 
 def _bound_name(alias: ast.alias) -> str:

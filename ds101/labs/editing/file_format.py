@@ -20,6 +20,8 @@ INSTRUCTIONS = """\
 # ds101: Each `ds101 check` copies this code to that notebook, which you submit.
 # ds101: Read the tasks and answer the questions there, but edit code only here.
 # ds101: Keep these lines and the markers, and put helpers above their first use."""
+# A file from ds101 1.2 lacks this line, and contains the warm-up.
+WITHOUT_WARM_UP = "# ds101: The warm-up is an exception. Write and run it in the notebook."
 MARKER = re.compile(r"# ?%%(?: +cell: *(?P<name>\S+)|\s|$)|# ds101: ")
 MAIN_GUARDS = ("__name__ == '__main__'", "'__main__' == __name__")
 
@@ -42,9 +44,10 @@ def marker(name: str) -> str:
     return f"# %% cell: {name}" if name else "# %%"
 
 
-def file_text(notebook: Path, digest: str, sections: Iterable[Section]) -> str:
+def file_text(notebook: Path, digest: str, sections: Iterable[Section], *, omits_warm_up: bool) -> str:
     """Return the text of a starter file. The digest identifies the code from which it was made."""
-    blocks = [f"{link_line(notebook)} ({digest})\n{INSTRUCTIONS}"]
+    header = f"{link_line(notebook)} ({digest})\n{INSTRUCTIONS}"
+    blocks = [f"{header}\n{WITHOUT_WARM_UP}" if omits_warm_up else header]
     for section in sections:
         lines = (f"# {line}" if MARKER.match(line) else line for line in section.code.rstrip().split("\n"))
         blocks.append("\n".join([marker(section.name), *lines]))

@@ -1,15 +1,18 @@
 """The link between a lab's notebook and the Python file in which a student writes its code.
 
-The file names its notebook in a comment. The notebook's metadata has a digest of the code that was last copied, so
-code with another digest was edited in the notebook. An editor that saves an old version of the notebook also saves its
-old digest, and that code can safely be replaced again. For a version from before the link, the file has the digest.
+The file names its notebook in a comment. The notebook's code is replaced only if the file's history has it, which is
+also true after an editor has saved an old version of the notebook. A file that was renamed, moved or linked by ds101
+1.2 has no history. For such a file, the digest in the notebook's metadata shows whether some file wrote the code, but
+not which one, so the student gets a warning and a copy.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import platform
 import shutil
+import sys
 import tokenize
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from contextlib import suppress
@@ -19,11 +22,13 @@ from pathlib import Path
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.labs.editing.cell_update import Cell, late_definitions, sections_of, updated_cells
-from ds101.labs.editing.file_format import LINK, Section, file_text, link_line, read_sections
+from ds101.labs.editing.cell_update import Cell, end_of_warm_up, late_definitions, sections_of, updated_cells
+from ds101.labs.editing.file_format import LINK, WITHOUT_WARM_UP, Section, file_text, link_line, read_sections
+from ds101.labs.editing.file_history import FileHistory
 from ds101.labs.replays.text import check_command
 
 METADATA = "ds101_file"
+STUB = "raise NotYet"
 
 
 def linked_file(notebook: Path) -> Path | None:
@@ -59,8 +64,8 @@ def create_starter(notebook: Path) -> Path | None:
         raise Mistake(
             f"{recorded} has the code for {original.name}. To use it for {notebook.name}, change the name at its top."
         )
-    text = file_text(notebook, _digest(cells), sections_of(cells).values())
-    return _create(notebook.with_suffix(".py"), text)
+    start = end_of_warm_up(cells)
+    return _create(notebook.with_suffix(".py"), _as_file(notebook, cells[:start], cells[start:]))
 
 
 def outdated_warning(lab: str, notebook: Path) -> str:
@@ -72,8 +77,9 @@ def outdated_warning(lab: str, notebook: Path) -> str:
     if file is None:
         return ""
     with suppress(Mistake, OSError):  # The command explains what is wrong with the file.
-        cells = _read(notebook)[1]["cells"]
-        updated = updated_cells(cells, read_sections(_text_of(file), file), file)
+        text = _text_of(file)
+        _, cells = _split_warm_up(_read(notebook)[1]["cells"], text)
+        updated = updated_cells(cells, read_sections(text, file), file)
         if _digest([cell for cell, _ in updated]) == _digest(cells):
             return ""
     problem = f"{notebook.name} does not have the code that is in {file.name}."
@@ -107,7 +113,7 @@ def copy_code(
     """Copy a file's code to its notebook, and return the notebook's cells with their sections, and notes to print.
 
     Raises:
-        Mistake: If the file is malformed, or if the notebook's code has changed and `force` is false.
+        Mistake: If the file is malformed, or if the notebook's code is not from this file and `force` is false.
     """
     linked_file(notebook)  # Two files would take turns overwriting the notebook.
     link = LINK.search(text)
@@ -115,30 +121,77 @@ def copy_code(
         raise Mistake(f"{file} lacks its first line, `{link_line(notebook)}`. Put it back.\n{_start_over(lab, file)}")
     sections = read_sections(text, file)
     original, content = _read(notebook)
-    updated = updated_cells(content["cells"], sections, file)
-    cells = [cell for cell, _ in updated]
-    old, new = _digest(content["cells"]), _digest(cells)
+    warm_up, old_cells = _split_warm_up(content["cells"], text)
+    updated = updated_cells(old_cells, sections, file)
+    new_cells = [cell for cell, _ in updated]
+    old, new = _digest(old_cells), _digest(new_cells)
     record = content["metadata"].get(METADATA, {})
-    copied = record.get("digest", link["digest"])
-    notes = [f"The notebook to submit, {notebook.name}, has this code.", *late_definitions(sections, file)]
-    if old not in (new, copied, link["digest"]):
-        if not force:
-            raise _conflict(lab, file, notebook, in_both=new != copied)
-        replaced = file_text(notebook, old, sections_of(content["cells"]).values())
-        backup = _create(notebook.with_suffix(".replaced.txt"), replaced)
-        notes.append(f"The notebook's previous code is in {backup}.")
-    new_record = {"name": file.name, "digest": new}
+    origin = link["digest"] or ""
+    history = FileHistory(file, origin)
+    notes = [f"The notebook to submit, {notebook.name}, has this code."]
+
+    if old != new:
+        versions = history.digests()
+        copied = record.get("digest", origin)
+        is_own = old in (origin, *versions)
+        may_be_own = is_own or (old == copied and not versions and new != origin)
+        if not may_be_own and not force:
+            raise _conflict(lab, file, notebook, was_copied=old == copied, in_both=new != copied)
+        previous = _as_file(notebook, warm_up, old_cells)
+        backup = history.keep(old, previous) if may_be_own else None
+        if not is_own or backup is None:
+            backup = _create(notebook.with_suffix(".replaced.txt"), previous)
+            notes.append(f"Warning: The notebook's previous code may not be from {file.name}. A copy is in {backup}.")
+        elif text.count(STUB) > previous.count(STUB):
+            notes.append(f"Warning: {file.name} has more stubs than before. The previous code is in {backup}.")
+        else:
+            notes.append(f"Its previous code is in {backup}.")
+
+    new_record = {"name": file.name, "digest": new, "python": platform.python_version()}
     if old != new or record != new_record:
-        content["cells"] = cells
+        content["cells"] = warm_up + new_cells
         content["metadata"][METADATA] = new_record
+        _record_python(content["metadata"])
         _replace(notebook, original, content)
-    return updated, notes
+    history.keep(new, _as_file(notebook, warm_up, new_cells))
+
+    if end_of_warm_up(new_cells):
+        notes.append("This command does not check the warm-up. To see its steps, reload the notebook and run it there.")
+    notes += [f"Warning: {note}" for note in late_definitions(sections, file)]
+    return [*((cell, None) for cell in warm_up), *updated], notes
 
 
-def _conflict(lab: str, file: Path, notebook: Path, *, in_both: bool) -> Mistake:
-    places = f"both {file.name} and {notebook.name}" if in_both else f"{notebook.name}, but not in {file.name}"
+def _split_warm_up(cells: list[Cell], text: str) -> tuple[list[Cell], list[Cell]]:
+    """Return the first cells, which a file with this text leaves to the notebook, and the remaining cells."""
+    start = end_of_warm_up(cells) if WITHOUT_WARM_UP in text else 0
+    return cells[:start], cells[start:]
+
+
+def _as_file(notebook: Path, warm_up: list[Cell], cells: list[Cell]) -> str:
+    return file_text(notebook, _digest(cells), sections_of(cells).values(), omits_warm_up=bool(warm_up))
+
+
+def _record_python(metadata: dict[str, Any]) -> None:
+    """Record the version of Python as a kernel does. A newer one stays, because it can keep a deduction on hold."""
+    if not isinstance(metadata.get("language_info"), dict):
+        metadata["language_info"] = {"name": "python"}
+    language = metadata["language_info"]
+    with suppress(ValueError):
+        major, minor, *_ = str(language.get("version")).split(".")
+        if (int(major), int(minor)) > sys.version_info[:2]:
+            return
+    language["version"] = platform.python_version()
+
+
+def _conflict(lab: str, file: Path, notebook: Path, *, was_copied: bool, in_both: bool) -> Mistake:
+    if was_copied:
+        problem = f"{notebook.name} has other code than {file.name}, from another file, folder or computer."
+    elif in_both:
+        problem = f"The code has changed in both {file.name} and {notebook.name}."
+    else:
+        problem = f"The code has changed in {notebook.name}, but not in {file.name}."
     return Mistake(
-        f"The code has changed in {places}.\n"
+        f"{problem}\n"
         f"To continue with the file's code, run `{check_command(lab, file)} --force`, "
         f"which keeps a copy of the notebook's code.\n{_start_over(lab, file)}"
     )

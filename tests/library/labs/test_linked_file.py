@@ -1,10 +1,12 @@
 """A lab is written in a Python file, and `ds101 check` copies its code to the notebook."""
 
+import platform
 import random
 import shutil
 import signal
 import subprocess
 import sys
+from contextlib import chdir
 from pathlib import Path
 
 import nbformat
@@ -14,8 +16,10 @@ from lab_notebooks import WITH_TASKS, checks_of, released, tasks_of
 
 from ds101.errors import Mistake
 from ds101.labs import check
+from ds101.labs.editing import linked_file as linking
 from ds101.labs.editing.linked_file import create_starter, linked_file, outdated_warning
 from ds101.labs.loading.linked_solution import prepare
+from ds101.labs.saved_files import FOLDER
 from ds101.student_copy.home_page import home_page
 
 NOTEBOOK = Path("lab12-leader-election.ipynb")
@@ -170,6 +174,99 @@ def test_an_editor_can_save_answers_together_with_old_code():
         assert "My answer" in text(NOTEBOOK)
 
 
+def receive_from_partner(path):
+    Path("partner").mkdir()
+    with chdir("partner"):
+        start()
+        edit("raise NotYet", "from_partner = 1")
+        copy()
+    shutil.copy("partner" / path, path)
+
+
+@pytest.mark.parametrize(("is_edited", "has_history"), [(False, False), (False, True), (True, True)])
+def test_a_notebook_from_another_folder_is_replaced_only_by_force(is_edited, has_history):
+    start()
+    receive_from_partner(NOTEBOOK)
+    if is_edited:
+        edit("raise NotYet", "mine = 1")
+    if not has_history:
+        shutil.rmtree(FOLDER)
+    for _ in range(2):
+        with pytest.raises(Mistake, match="from another file, folder or computer"):
+            copy()
+    assert "from_partner" in text(NOTEBOOK)
+    copy(force=True)
+    assert "from_partner" in text(NOTEBOOK.with_suffix(".replaced.txt"))
+
+
+@pytest.mark.parametrize("is_writable", [True, False])
+def test_an_edited_file_without_a_history_keeps_a_copy_of_the_notebooks_code(is_writable):
+    start()
+    receive_from_partner(NOTEBOOK)
+    shutil.rmtree(FOLDER)
+    if not is_writable:
+        Path(FOLDER).touch()
+    edit("raise NotYet", "mine = 1")
+    assert ".replaced.txt" in prepare("lab12", FILE).notes[-1]
+    assert "from_partner" in text(NOTEBOOK.with_suffix(".replaced.txt"))
+
+
+def test_code_can_be_restored_after_the_file_itself_was_overwritten():
+    start()
+    edit("raise NotYet", "mine = 1")
+    finished = copy()
+    receive_from_partner(FILE)
+    note = prepare("lab12", FILE).notes[-1]
+    shutil.copy(note.removeprefix("Its previous code is in ").removesuffix("."), FILE)
+    assert copy(force=True).cells == finished.cells
+
+
+def test_an_old_file_that_brings_back_stubs_gets_a_warning():
+    start()
+    edit("raise NotYet", "mine = 1")
+    copy()
+    edit("mine = 1", "raise NotYet")
+    assert "has more stubs than before" in prepare("lab12", FILE).notes[-1]
+
+
+def test_an_answer_that_is_saved_during_the_copy_is_not_overwritten(monkeypatch):
+    start()
+    edit("raise NotYet", "mine = 1")
+    monkeypatch.setattr(shutil, "copymode", lambda *_: edit("YOUR ANSWER HERE", "My answer", NOTEBOOK))
+    with pytest.raises(Mistake, match="Another program has just saved"):
+        copy()
+    assert "My answer" in text(NOTEBOOK)
+    assert not list(Path().glob(".*.part"))
+
+
+@pytest.mark.parametrize("kernel", [None, "3.9.1", "3.99.0"])
+def test_copying_records_the_version_of_python_and_keeps_a_newer_one(kernel):
+    notebook = released("lab12")
+    notebook.metadata.language_info.version = kernel
+    metadata = start(notebook).metadata
+    assert metadata.ds101_file.python == platform.python_version()
+    assert metadata.language_info.version == (kernel if kernel == "3.99.0" else platform.python_version())
+
+
+def test_the_warm_up_stays_in_the_notebook():
+    start(released("lab02"))
+    assert "WarmUp" not in text()
+    edit("self.totals = {}", "self.totals = dict()", NOTEBOOK)
+    edit("raise NotYet", "mine = 1")
+    assert "mine = 1" in tasks_of(copy())[0].source
+    assert "self.totals = dict()" in text(NOTEBOOK)
+
+
+def test_an_older_file_still_copies_its_warm_up(monkeypatch):
+    with monkeypatch.context() as older:
+        older.setattr(linking, "end_of_warm_up", lambda _: 0)
+        before = start(released("lab02"))
+    edit("self.totals = {}", "self.totals = dict()")
+    assert "does not check the warm-up" in prepare("lab02", FILE).notes[-1]
+    assert "self.totals = dict()" in text(NOTEBOOK)
+    assert len(copy().cells) == len(before.cells)
+
+
 def test_the_notebook_keeps_its_imports_and_does_not_run_a_main_block():
     start()
     edit("NotYet, check", "NotYet\nif __name__ == '__main__':\n    raise SystemExit")
@@ -178,10 +275,11 @@ def test_the_notebook_keeps_its_imports_and_does_not_run_a_main_block():
     assert names["check"] is check
 
 
-def test_a_helper_below_a_later_task_gets_a_note():
+@pytest.mark.parametrize("definition", ["LIMIT = 1", "LOW, LIMIT = 0, 1", "HIGH = LIMIT = 1", "if True: LIMIT = 1"])
+def test_a_helper_below_a_later_task_gets_a_note(definition):
     start()
     edit("raise NotYet", "print(LIMIT)")
-    edit("class Raft", "LIMIT = 1\nclass Raft")
+    edit("class Raft", f"{definition}\nclass Raft")
     assert "Move it above the line `# %% cell: voter`" in prepare("lab12", FILE).notes[-1]
 
 
