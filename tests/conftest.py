@@ -14,7 +14,6 @@ from without_unix import GRADING
 
 from ds101.labs import own_labs
 
-# pyproject.toml cannot name these, because students receive that file without the tests.
 pytest_plugins = [
     "tiers",
     "areas",

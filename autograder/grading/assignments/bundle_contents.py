@@ -30,6 +30,8 @@ UNKNOWN_PYTHON = "Your instructor's zip file names the version of Python that gr
 REFERENCE_SOLUTIONS = re.compile(r"^.*`solutions/`.*$", re.M)
 NO_SOLUTIONS = "This copy of the course contains no reference solutions."
 GRADING_PYTHON = f"Your labs are graded with **Python {sys.version_info.major}.{sys.version_info.minor}**."
+# An editor would apply these tables of pyproject.toml to a student's own files. Each ends where the next one begins.
+MAINTAINER_SETTINGS = re.compile(rb"^\[+tool\.(?:ruff|mypy|importlinter|pytest)\b.*?(?=^\[|\Z)", re.M | re.S)
 
 # The clone's file is not copied, because VS Code adds the instructor's own settings to it.
 VSCODE_SETTINGS = b"""{
@@ -71,6 +73,8 @@ def bundle(root: Path) -> dict[str, bytes]:
     specifications = root / own_labs.SPECIFICATIONS
     for path in files_under(root, specifications):
         files[f"ds101/labs/{path.relative_to(specifications).as_posix()}"] = path.read_bytes()
+    if "pyproject.toml" in files:
+        files["pyproject.toml"] = MAINTAINER_SETTINGS.sub(b"", files["pyproject.toml"])
     if "README.md" in files:
         files["README.md"] = _student_readme(files["README.md"], (root / STUDENT_GUIDE).read_bytes())
     for name, source in LINKED_PAGES.items():

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import textwrap
+import tomllib
 import zipfile
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -51,6 +52,11 @@ def test_the_bundle_has_the_student_files_and_none_of_the_instructors(released: 
     settings = json.loads((released / ".vscode/settings.json").read_bytes())
     assert settings["notebook.lineNumbers"] == "on"
     assert settings.items() <= json.loads((ROOT / ".vscode/settings.json").read_bytes()).items()
+
+
+def test_the_bundle_keeps_only_the_settings_of_the_tools_that_install_it(released: Path) -> None:
+    bundled, original = (tomllib.loads((top / "pyproject.toml").read_bytes().decode()) for top in (released, ROOT))
+    assert bundled == original | {"tool": {name: original["tool"][name] for name in ("hatch", "uv")}}
 
 
 @pytest.mark.extended
