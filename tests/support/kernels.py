@@ -103,9 +103,12 @@ class Notebook:
         assert cell.stderr == ""
         return cell.failure
 
-    def begin(self, source: str) -> Cell:
+    def begin(self, source: str, **metadata: object) -> Cell:
         """Start a cell without waiting for it."""
-        return self.cells.setdefault(self.client.execute(source), Cell())
+        content = {"code": source, "silent": False, "allow_stdin": True, "stop_on_error": not metadata}
+        request = self.client.session.msg("execute_request", content, metadata=metadata)
+        self.client.shell_channel.send(request)
+        return self.cells.setdefault(request["header"]["msg_id"], Cell())
 
     def finish(self, cell: Cell) -> Cell:
         """Wait until the cell has ended."""

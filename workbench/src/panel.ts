@@ -1,8 +1,9 @@
 // The Check panel: a menu of tasks, the status, links to the marked lines, the check's outputs, and the hints.
 
-import type { CodeCell } from "@jupyterlab/cells";
+import type { Cell, CodeCell } from "@jupyterlab/cells";
 import type { IRenderMimeRegistry } from "@jupyterlab/rendermime";
 import { Panel, Widget } from "@lumino/widgets";
+import type { Note } from "./kernel";
 import type { Status } from "./status";
 import type { Task } from "./tasks";
 
@@ -19,6 +20,7 @@ export interface Link extends Action {
 export interface Handlers {
   select(index: number): void;
   read(): void;
+  visit(cell: Cell): void;
   close(): void;
   leave(): void;
   pressKey(): void;
@@ -41,11 +43,18 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
   return Object.assign(document.createElement(tag), { className: `ds101-bench-${name}` }, properties);
 }
 
+export const VISIT = "Go to that cell";
+
+function withCode(text: string): (string | HTMLElement)[] {
+  return text.split("`").map((part, index) => (index % 2 ? element("code", "code", { textContent: part }) : part));
+}
+
 export class CheckPanel extends Panel {
   private readonly menu = element("select", "menu", { ariaLabel: "Task" });
   private readonly button = element("button", "button");
   private readonly message = element("span", "message");
   private readonly links = element("span", "links");
+  private readonly note = element("div", "note");
   private readonly body = new Panel();
   private output: Widget | undefined;
   private hints: Widget | undefined;
@@ -69,6 +78,7 @@ export class CheckPanel extends Panel {
     close.title = "Close the panel. Alt+Shift+Enter opens it again.";
     this.addRow("header", this.menu, read, this.button, close);
     this.addRow("status", this.message, this.links);
+    this.addWidget(new Widget({ node: this.note }));
     this.body.addClass("ds101-beside");
     this.addWidget(this.body);
   }
@@ -91,6 +101,7 @@ export class CheckPanel extends Panel {
     if (changed((each) => each.links.map(({ label, kind }) => label + kind).join())) {
       this.links.replaceChildren(...links.map((link, index) => this.linkButton(link, index)));
     }
+    if (changed((each) => each.status.note)) this.showNote(status.note);
     if (changed((each) => each.output)) this.showOutput(output);
     if (changed((each) => each.task.hints)) this.showHints(task.hints);
     if (status.state === "busy" || changed((each) => each.output)) this.body.node.scrollTop = 0;
@@ -105,10 +116,15 @@ export class CheckPanel extends Panel {
   private linkButton({ label, kind }: Link, index: number): HTMLElement {
     const button = element("button", "link", { onclick: () => this.contents?.links[index].follow() });
     button.dataset.kind = kind;
-    button.append(
-      ...label.split("`").map((text, at) => (at % 2 ? element("code", "code", { textContent: text }) : text)),
-    );
+    button.append(...withCode(label));
     return button;
+  }
+
+  private showNote(note: Note | undefined): void {
+    this.note.replaceChildren(...(note ? withCode(`${note.text} `) : []));
+    const cell = note?.cell;
+    if (!cell) return;
+    this.note.append(element("button", "link", { textContent: VISIT, onclick: () => this.handlers.visit(cell) }));
   }
 
   /** The copy shares the cell's model, so it is trusted only if the cell is. */

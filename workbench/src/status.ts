@@ -1,5 +1,6 @@
 // Decides what the panel says about a run.
 
+import type { Note } from "./kernel";
 import { cardIn, errorIn, type Result } from "./results";
 import type { Run } from "./runner";
 import { callsCheck } from "./tasks";
@@ -9,9 +10,11 @@ export interface Status {
   message: string;
   /** This is absent unless the outputs are about the code on the screen. */
   result?: Result;
+  note?: Note;
 }
 
 const WAITING = "Waiting for the kernel, which is starting or running another cell…";
+const BY_HAND = "This run may have used old definitions. Press Shift+Enter to check your answer as grading will.";
 const STOPPED = "The check was stopped. Press Shift+Enter to check again.";
 
 export function statusOf(run: Run | null, code: string): Status {
@@ -19,6 +22,10 @@ export function statusOf(run: Run | null, code: string): Status {
   if (run.code !== code || run.output.isDisposed) {
     return { state: "stale", message: "You have edited your code. Press Shift+Enter to check it." };
   }
+  return { ...progressOf(run), note: run.note };
+}
+
+function progressOf(run: Run): Status {
   const card = cardIn(run.output);
   const error = errorIn(run.output, run.needed);
   switch (run.phase) {
@@ -31,7 +38,7 @@ export function statusOf(run: Run | null, code: string): Status {
     case "checking":
       return { state: card ? "result" : "busy", message: card?.isFinal ? "" : "Checking…", result: card };
     case "blocked":
-      return { state: "error", message: run.obstacle };
+      return { state: "error", message: "Nothing was checked." };
     case "stopped":
       return { state: "stale", message: STOPPED };
     case "failed":
@@ -41,10 +48,11 @@ export function statusOf(run: Run | null, code: string): Status {
   }
 }
 
-function verdictOf({ task, output }: Run, card?: Result, error?: Result): Status {
+function verdictOf({ task, output, isByHand }: Run, card?: Result, error?: Result): Status {
   if (error) return { state: "error", message: "The check ended early.", result: card ?? error };
   const hasPassed = card ? card.isComplete : !callsCheck(output) && output.model.executionCount !== null;
   if (!hasPassed || task.isReplay) return { state: "result", message: "", result: card };
-  const advice = task.next ? "Press Shift+Enter to continue." : "This was the last one, so save your notebook.";
+  if (isByHand) return { state: "result", message: BY_HAND, result: card };
+  const advice = task.next ? "Press Shift+Enter to continue." : "It was the last one.";
   return { state: "complete", message: `✓ This check passed. ${advice}`, result: card };
 }

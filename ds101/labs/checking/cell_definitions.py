@@ -2,6 +2,8 @@ r"""The global names that a cell defines, even if it has a syntax error.
 
 >>> list(definitions_in("LIMIT = 3\nclass Server(Node)\n    def start(self): ..."))
 ['LIMIT', 'Server']
+>>> list(definitions_in("FIRST = LAST = 0"))
+['FIRST', 'LAST']
 """
 
 from __future__ import annotations
@@ -10,6 +12,7 @@ import ast
 import re
 import warnings
 from collections.abc import Iterable, Iterator
+from itertools import chain
 
 from ds101.introspection.cell_syntax import parse_source
 
@@ -42,8 +45,9 @@ def _bindings(nodes: Iterable[ast.AST]) -> Iterator[tuple[str, ast.stmt]]:
             case ast.Import(names=aliases) | ast.ImportFrom(names=aliases):
                 for alias in aliases:
                     yield alias.asname or alias.name, node
-            case ast.Assign(targets=[target, *_]) | ast.AnnAssign(target=target):
-                for part in ast.walk(target):
+            case ast.Assign() | ast.AnnAssign():
+                targets = node.targets if isinstance(node, ast.Assign) else [node.target]
+                for part in chain.from_iterable(map(ast.walk, targets)):
                     if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Store):
                         yield part.id, node
             case ast.stmt():

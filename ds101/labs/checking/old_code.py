@@ -1,8 +1,8 @@
 """The warning that a check judges older code than the student sees.
 
 A cell that fails leaves its previous definitions in the kernel, and so does an edit that has not been run. Cells are
-matched by the names that they define, because not every editor sends their IDs. A script, `ds101 check` and the
-website's labs need no warning, because they begin every run with an empty namespace.
+matched by the names that they define, because not every editor sends their IDs. A script, `ds101 check`, the
+workbench and the website's labs need no warning, because they begin every run with an empty namespace.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
@@ -43,12 +44,13 @@ NOT_CODE = (
 )
 IMPORTS = (ast.Import, ast.ImportFrom)
 UNNUMBERED = re.compile(r"\A(\s*\n)?(%%time\b.*\n(\s*\n)?)?")  # IPython counts a cell's lines after these.
+CODE_IS_CURRENT = ContextVar("code_is_current", default=False)  # This is true while the workbench runs a cell.
 
 
 def old_code_warning(solution: Iterable[Any]) -> str:
     """Return a warning if a solution, or anything that it uses, is older than its cell. Otherwise, return ""."""
     with suppress(Exception):  # A solution can have any design, and the saved notebook can be damaged.
-        if history := watch_cells():
+        if not CODE_IS_CURRENT.get() and (history := watch_cells()):
             return next(history.warnings(solution), "")
     return ""
 

@@ -22,6 +22,7 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.While, ast.Try, ast.Match)
 MUTATOR = re.compile(r"(add|append|extend|insert|update|set|register|remove|discard|pop|clear|sort|reverse)\w*")
 IMPORT_TEXT = re.compile(r"^[ \t]*(?:from|import)\b[^(\n]*(?:\([^)]*)?", re.MULTILINE)
+REFLECTION = frozenset({"globals", "eval", "exec"})  # These functions reach names that are given as strings.
 WORD = re.compile(r"\w+")
 MAX_REMEMBERED = 256  # cells
 
@@ -38,9 +39,12 @@ class Statement:
         calls: The functions and decorators that it calls.
         reads_later: The names in its functions and annotations.
         changes_later: The names that its function changes when it is called.
+        mutators: Its functions and methods that modify one of their arguments.
+        arguments: Each function or method that it calls, paired with each name that it passes.
         imports: The origin of each imported name.
         may_define: The words in the imports of an invalid cell.
         files: The files from which it takes every name, with `%run` or `import *`.
+        is_experiment: Whether it runs nodes or uses their results. This depends on other cells, so the caller sets it.
     """
 
     node: ast.stmt | None = None
@@ -50,9 +54,12 @@ class Statement:
     calls: set[str] = field(default_factory=set)
     reads_later: set[str] = field(default_factory=set)
     changes_later: set[str] = field(default_factory=set)
+    mutators: set[str] = field(default_factory=set)
+    arguments: set[tuple[str, str]] = field(default_factory=set)
     imports: dict[str, str] = field(default_factory=dict)
     may_define: set[str] = field(default_factory=set)
     files: list[str] = field(default_factory=list)
+    is_experiment: bool = False
 
 
 @lru_cache(MAX_REMEMBERED)
@@ -61,13 +68,14 @@ def statements_in(source: str) -> tuple[Statement, ...]:
     try:
         with warnings.catch_warnings(action="ignore"):  # Python warns when it runs the cell.
             nodes, _ = parse_source(source, "cell", in_notebook=True)
-            return tuple(map(_statement, nodes))
+            return tuple(map(statement_of, nodes))
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         imported = WORD.findall(" ".join(IMPORT_TEXT.findall(source)))
         return (Statement(changes=set(definitions_in(source)), may_define=set(imported)),)
 
 
-def _statement(node: ast.stmt) -> Statement:
+def statement_of(node: ast.stmt) -> Statement:
+    """Analyze one statement."""
     module = ast.Module([node], type_ignores=[])
     code = compile(module, "cell", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT, dont_inherit=True)
     statement = _Scope([node]).names
@@ -76,10 +84,30 @@ def _statement(node: ast.stmt) -> Statement:
     if isinstance(node, FUNCTIONS):
         body = _Scope(node.body).names
         statement.changes_later = (body.defines | body.changes) & global_names(code)
+    statement.mutators = set(_mutators(node))
+    if statement.calls & REFLECTION:
+        strings = (part.value for part in ast.walk(node) if isinstance(part, ast.Constant))
+        statement.changes.update(WORD.findall(" ".join(map(str, strings))))
     if isinstance(node, BRANCHES):
         statement.changes |= statement.defines
         statement.defines = set()
     return statement
+
+
+def _mutators(statement: ast.stmt) -> Iterator[str]:
+    for node in statement.body if isinstance(statement, ast.ClassDef) else [statement]:
+        if isinstance(node, FUNCTIONS) and _Scope(node.body).names.changes & {each.arg for each in node.args.args}:
+            yield node.name
+
+
+def _owners(*expressions: ast.expr) -> Iterator[str]:
+    """Yield the variable at the beginning of each expression such as `a`, `a.b` or `a[0]`."""
+    for expression in expressions:
+        match expression:
+            case ast.Attribute(owner) | ast.Subscript(owner):
+                yield from _owners(owner)
+            case ast.Name(name):
+                yield name
 
 
 def _names_in_types(statement: ast.stmt) -> Iterator[str]:
@@ -149,6 +177,8 @@ class _Scope:
 
     def _record_effect(self, node: ast.AST) -> None:
         match node:
+            case ast.Name(name, ast.Del()):
+                self.names.changes.add(name)
             case ast.Attribute(ctx=ast.Store() | ast.Del()) | ast.Subscript(ctx=ast.Store() | ast.Del()):
                 self._change(node)
             case ast.ExceptHandler(name=str(name)) | ast.MatchAs(name=str(name)):
@@ -157,20 +187,20 @@ class _Scope:
                 self._change(owner)
             case ast.Call(ast.Name(name), [ast.Constant(str(file))]) if name == RUN_FILE:
                 self.names.files.append(file)
-            case ast.Call(function):
-                self._call(function)
+            case ast.Call(function, arguments, keywords):
+                self._call(function, *arguments, *(keyword.value for keyword in keywords))
         for decorator in getattr(node, "decorator_list", ()):
             self._call(decorator)
 
-    def _call(self, function: ast.expr) -> None:
+    def _call(self, function: ast.expr, *arguments: ast.expr) -> None:
         match function:
             case ast.Name(name) | ast.Attribute(ast.Name("ds101"), name):
                 self.names.calls.add(name)
+                self.names.arguments.update((name, argument) for argument in _owners(*arguments))
             case ast.Attribute(owner, method) if MUTATOR.fullmatch(method):
                 self._change(owner)
+            case ast.Attribute(owner, method):
+                self.names.arguments.update((method, argument) for argument in _owners(owner))
 
     def _change(self, target: ast.expr) -> None:
-        while isinstance(target, ast.Attribute | ast.Subscript):
-            target = target.value
-        if isinstance(target, ast.Name):
-            self.names.changes.add(target.id)
+        self.names.changes.update(_owners(target))

@@ -3,6 +3,7 @@
 import pytest
 from jupyterlab_session import saved
 from playwright.sync_api import expect
+from survivors import eventually
 from workbench_session import OpenLab
 
 from ds101.labs.reports.results import POINTS_KEY
@@ -32,8 +33,10 @@ def test_shift_enter_leads_from_a_bug_to_a_complete_task_in_a_new_kernel(address
     expect(cell.locator(".ds101-line-error")).to_contain_text("def start")
     expect(lab.status).to_contain_text("nothing was checked")
 
-    lab.check(door.replace("self.capacity +=", "    self.capacity +="))
+    lab.write(door.replace("self.capacity +=", "    self.capacity +=") + "\n# The fix")
+    lab.tab.locator('[data-jp-item-name="run"]').click()
     lab.expect_state("complete")
+    assert eventually(lambda: b"# The fix" in lab.file.read_bytes())
     lab.check()
     expect(lab.tab.get_by_role("heading", name="Reflection")).to_be_in_viewport()
 

@@ -8,6 +8,7 @@ from jupyterlab_session import choose, saved
 from nbformat.v4 import new_code_cell, new_output
 from paths import ROOT
 from playwright.sync_api import expect
+from survivors import eventually
 from workbench_session import OpenLab
 
 pytestmark = [pytest.mark.soak, pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
@@ -113,6 +114,59 @@ def test_the_key_runs_a_needed_helper_but_never_runs_or_interrupts_other_cells(a
     lab.file.with_name("go").touch()
     expect_total(lab, 704)
     expect(own.locator(".jp-OutputArea-output")).to_have_text("finished")
+
+
+def test_the_panel_leads_to_a_cell_that_is_in_the_way(address, page, clone):
+    experiment = new_code_cell("TOTAL = 701\nCluster(Server)", outputs=[new_output("stream", text="A result")])
+    insert_cells(clone, "class Server", experiment)
+    lab = OpenLab(page, address, clone, "lab02")
+    note, active = lab.panel.locator(".ds101-bench-note"), lab.tab.locator(".jp-Cell.jp-mod-active")
+    cell = lab.enter("class Server")
+    lab.check(SERVER.format("TOTAL"))
+    expect_total(lab, 701)
+    expect(lab.cell("TOTAL")).to_contain_text("A result")
+
+    page.keyboard.press("Escape")
+    expect(cell).to_be_focused()
+    page.keyboard.press("Control+Shift+ArrowDown")
+    lab.settle()
+    lab.check()
+    expect(note).to_contain_text("Your answer is below its check")
+    expect(lab.task).to_contain_text("Task 1")
+    page.keyboard.press("Control+Shift+ArrowUp")
+    lab.settle()
+
+    page.keyboard.type("cv")
+    expect(active).to_have_attribute("data-windowed-list-index", str(lab.index("class Server") + 1))
+    lab.enter("class Server")
+    lab.write(SERVER.format(702))
+    choose(page, "Run", "runmenu:run")
+    expect(note).to_contain_text("A later cell replaces Server")
+    expect_total(lab, 701)
+    note.get_by_role("button").click()
+    expect(active).to_contain_text("total = TOTAL")
+
+
+def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab02")
+    original = lab.file.read_bytes()
+    choose(page, "Settings", "docmanager:toggle-autosave")
+    lab.enter("class Server")
+    check_total(lab, 701)
+    expect(lab.panel.get_by_role("button", name="Check", exact=True)).to_be_visible()
+    assert lab.file.read_bytes() == original
+
+    choose(page, "Settings", "docmanager:toggle-autosave")
+    lab.file.write_bytes(original + b"\n")
+    lab.enter("class Server")
+    lab.check(SERVER.format(702))
+    expect(page.get_by_text("its file has changed on disk").first).to_be_visible()
+    assert lab.file.read_bytes() == original + b"\n"
+
+    lab.file.write_bytes(original)
+    check_total(lab, 703)
+    assert eventually(lambda: b"total = 703" in lab.file.read_bytes())
+    expect(page.locator(".jp-Dialog")).to_have_count(0)
 
 
 def test_a_reader_passes_through_untouched_answers(address, page, clone):
@@ -231,8 +285,9 @@ def test_each_open_lab_has_its_own_panel(address, page, clone):
     expect(lab.panel).to_be_focused()
     lab.check()
     expect(lab.panel.locator(".ds101-card").first).to_contain_text("encode")
+    expect(lab.panel.get_by_role("button", name="Check", exact=True)).to_be_visible()
+    expect(page.get_by_role("tab", name="lab01")).not_to_contain_class("jp-mod-dirty")
     page.get_by_role("tab", name="lab01").locator(".lm-TabBar-tabCloseIcon").click()
-    page.locator(".jp-Dialog").get_by_text("Discard", exact=True).click()
     expect_total(lab, 701)
     expect(page.locator(".ds101-bench")).to_have_count(1)
     lab.enter("class Server")

@@ -1,17 +1,17 @@
 """The cells that the workbench runs before a check."""
 
-import json
+import ast
 import re
 
 import jupytext
 import nbformat
 import pytest
-from lab_notebooks import LABS, has_role, released, solution
+from lab_notebooks import LABS, checks_of, has_role, released, solution, tasks_of
 from paths import ROOT
 
 from ds101.introspection.bytecode import global_names
 from ds101.labs.loading.released_cells import LIBRARY_CALL
-from ds101.labs.workbench import cells_to_run
+from ds101.labs.workbench.selection import Problem, Selection
 
 IMPORTS = "+from ds101 import Cluster, Node, on\nfrom ds101.labs import check"
 CHECK = "?seed = 1\ncheck('lab02', Server, seed=seed)"
@@ -56,7 +56,14 @@ NOTEBOOKS = {
     "an indirect experiment": [ANSWER, "-def run(): Cluster(Server)", "-helper = run()", CHECK],
     "a function with a runner's name": ["+def explore(): ...\nhelper = explore()", ANSWER, CHECK],
     "a student's check": [ANSWER, "-helper = 1\ncheck('lab02', Server)", CHECK],
-    "an unmarked answer with a trial run": [f"+{SERVER}1\nCluster(Server)", CHECK],
+    "an answer with a trial run": [f"*{SERVER}1\nCluster(Server)", CHECK],
+    "a deletion": [f"+{HELPER}", "+del helper", ANSWER, CHECK],
+    "an alias": ["+T = {}", "+U = T", "+U[1] = 2", f"*{SERVER}T", CHECK],
+    "a modified argument": ["+T = []", "+def fill(t): t.append(1)", "+fill(T)", "-fill([])", f"*{SERVER}T", CHECK],
+    "a modifying method": ["+class A:\n def go(self): self.x = 1", "+T = A()", "+T.go()", f"*{SERVER}T", CHECK],
+    "an indirect change": ["+T = []", "+def f(): T.clear()", "+def g(): f()", "+g()", f"*{SERVER}T", CHECK],
+    "a computed name": ["+def on_a(): ...", "-x = input()", f"*{SERVER}globals()['on_' + request]", CHECK],
+    "a name in a string": ["+globals()['helper'] = 1", ANSWER, CHECK],
     "another task": ["/class Other(Node)", "?helper = check('lab02', Other)", ANSWER, CHECK],
     "a broken helper": ["+def helper(request)\n    pass", "-def other(", "-print(helper(", ANSWER, CHECK],
     "a broken import": ["+from tools import (\n helper,", "-from ds101 import Node,", ANSWER, CHECK],
@@ -64,17 +71,39 @@ NOTEBOOKS = {
     "a garbled earlier answer": ["*clas Base(Node", "?check()", "*class Server(Base): ...", CHECK],
     "an error that only the compiler finds": [f"+{HELPER}\nreturn 1", ANSWER, CHECK],
 }
+# Each experiment comes with the statements of it that run, and with the problem that the panel reports.
+EXPERIMENTS = [
+    ("~from tools import helper\nplot()", "from tools import helper", None),
+    ("-a = 1\nb = 2\nhelper = a\nCluster(Server)", "a = 1; helper = a", None),
+    ("?helper = 1\ncheck('lab02', Server)", "helper = 1", None),
+    ("-Cluster(Server)\nhelper = 1", "helper = 1", Problem.AFTER_EXPERIMENT),
+    ("-with Cluster(Server) as world:\n helper = 1\n world.wait(1)", "helper = 1", Problem.AFTER_EXPERIMENT),
+    ("-Cluster(Renamed)\nhelper = 1", "helper = 1", Problem.AFTER_ERROR),
+    ("-with Cluster(Server) as world:\n helper = world.call()", "", Problem.FROM_EXPERIMENT),
+    ("-for helper in 1, 2: Cluster(Server)", "", Problem.FROM_EXPERIMENT),
+]
+# In each notebook, the cursor is in the first cell, and the note leads to the last one that is not the check.
+NOTES = [
+    ([ANSWER, f"+{SERVER}1", CHECK], Problem.REPLACED),
+    ([f"+{HELPER}", ANSWER, f"+{HELPER}", CHECK], Problem.REPLACED),
+    ([ANSWER, CHECK, f"-{HELPER}"], Problem.BELOW),
+    ([CHECK, ANSWER], Problem.ANSWER_BELOW),
+    ([ANSWER, "+class Server(Server): ...", CHECK], None),
+    ([ANSWER, CHECK, f"-{SERVER}1"], None),
+]
+
+
+def cells_from(sources):
+    return [{"cell_type": "code", "source": text[1:], "metadata": METADATA.get(text[0], {})} for text in sources]
 
 
 def select(cells, check):
-    cells = [{"source": cell.source, "type": cell.cell_type, "metadata": cell.metadata} for cell in cells]
-    return json.loads(cells_to_run(json.dumps({"check": check, "cells": cells})))
+    return [index for index, statements in Selection(cells, check).steps.items() if statements is None]
 
 
 def assert_selects_the_marked_cells(sources):
-    cells = [{"cell_type": "code", "source": text[1:], "metadata": METADATA.get(text[0], {})} for text in sources]
     needed = [index for index, text in enumerate(sources) if text[0] in "+*"]
-    assert select(nbformat.from_dict(cells), sources.index(CHECK)) == needed
+    assert select(cells_from(sources), sources.index(CHECK)) == needed
 
 
 def assert_every_check_gets_its_names(notebook):
@@ -85,6 +114,7 @@ def assert_every_check_gets_its_names(notebook):
     for check in checks:
         names = {"__name__": __name__}
         used = set()
+        assert Selection(cells, check).note is None
         for index in select(cells, check):
             cell = code[index]
             assert index not in checks
@@ -100,6 +130,37 @@ def assert_every_check_gets_its_names(notebook):
 @pytest.mark.parametrize("case", NOTEBOOKS)
 def test_only_the_needed_cells_are_selected(case):
     assert_selects_the_marked_cells([IMPORTS, *NOTEBOOKS[case]])
+
+
+@pytest.mark.parametrize(("experiment", "statements", "problem"), EXPERIMENTS)
+def test_only_the_needed_definitions_of_an_experiment_run(experiment, statements, problem):
+    selection = Selection(cells_from([IMPORTS, ANSWER, experiment, CHECK]), check=3)
+    assert "; ".join(map(ast.unparse, selection.steps.get(2, []))) == statements
+    assert selection.note == (problem and (problem, 2, "helper"))
+
+
+def test_a_definition_after_an_experiment_that_has_failed_prevents_the_check():
+    cells = cells_from([IMPORTS, ANSWER, "-Cluster(Server)\nhelper = 1", CHECK])
+    cells[2]["outputs"] = [{"output_type": "error"}]
+    assert Selection(cells, check=3).note.problem.prevents_check
+
+
+def test_an_experiment_runs_if_an_instructors_test_asks_about_its_result():
+    assert select(cells_from([IMPORTS, ANSWER, "~world = Cluster(Server)", "?assert world"]), 3) == [0, 1, 2]
+
+
+@pytest.mark.parametrize(("sources", "problem"), NOTES)
+def test_a_note_leads_to_the_cell_that_is_in_the_way(sources, problem):
+    note = Selection(cells_from(sources), sources.index(CHECK), origin=0).note
+    last = max(index for index, source in enumerate(sources) if source != CHECK)
+    assert (note and note[:2]) == (problem and (problem, last))
+
+
+def test_a_backup_of_the_starter_code_is_ignored_as_in_grading():
+    notebook = released("lab01")
+    starter = tasks_of(notebook)[0]
+    cells = [{**starter, "source": "def encode(message): ..."}, starter, checks_of(notebook)[0]]
+    assert select(cells, 2) == [0]
 
 
 @pytest.mark.parametrize("command", ["%run mine.py", "from mine import *"])

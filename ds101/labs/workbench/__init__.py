@@ -1,0 +1,9 @@
+"""The kernel's half of JupyterLab's workbench.
+
+One rule keeps the screen in agreement with grading: a check sees the definitions above it, in their order, and nothing
+else that the kernel contains. If that takes running a student's experiment, the workbench names its cell instead.
+
+- cells.py      the cells in the order in which grading runs them, and what their statements do
+- selection.py  the statements that a check needs, and the cell that is in its way
+- kernel.py     the extension's request, and running those statements without the kernel's other names
+"""
