@@ -23,7 +23,7 @@ from ds101.labs.lab02.given import (
     Unknown,
 )
 from ds101.labs.lab02.harness import Inspect, Stored, inspectable
-from ds101.labs.ladders import Example, Ladder
+from ds101.labs.ladders import Example, Ladder, Sent
 from ds101.labs.ladders.example import ROUND_TRIP, Allowed, StepFailedError
 from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
@@ -393,7 +393,10 @@ def reports_failed(example: Example) -> None:
     example.note("A delayed duplicate of the earlier Cancelled arrives:")
     example.send(SERVER, READER, answers[-1].message)
     _expect_outcome(example, call, Unknown())
+    first_cancels: dict[int, Sent[Cancel]] = {}  # A client may repeat its Cancel thousands of times.
     for cancel in example.sent(Cancel):
+        first_cancels.setdefault(cancel.message.number, cancel)
+    for cancel in first_cancels.values():
         for request in example.sent(Request, since=cancel.at + ROUND_TRIP):
             message = f"{READER} sent Request {request.message.number} again after it had given up and sent its Cancel."
             example.require(request.message.number != cancel.message.number, message, about=[request, cancel])

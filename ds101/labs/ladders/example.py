@@ -347,9 +347,11 @@ class Example:
                 Use it to find a new message in a lab that allows resending.
         """
         events = self.world.trace.events
-        skipped = set() if resent else _copies(events)
-        candidates = [event for event in events[after:] if event.at >= since and event.id not in skipped]
+        candidates = [event for event in events[after:] if event.at >= since]
         messages = self._messages(candidates, kind, sender, receiver)
+        if messages and not resent:  # A step may ask many times while it waits, and this reads the whole trace.
+            copies = _copies(events)
+            messages = [sent for sent in messages if sent.event and sent.event.id not in copies]
         self._examine_messages([sent.event for sent in messages if sent.event])
         return messages
 

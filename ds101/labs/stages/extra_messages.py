@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 
 from ds101.event import IGNORED, NOT_KEPT, Event
@@ -60,8 +60,8 @@ class Router:
     def _send_to_harness(self, context: NodeContext, message: Message, encoded: OutgoingMessage) -> None:
         kind = self.counted_as(context.node_class, type(message))
         handled = self._harness.get(encoded.to)  # This is None for a client.
-        is_expected = self._is_given(kind) if handled is None else issubclass(kind, handled)
-        if handled is not None and Message in handled and not self._is_given(kind):
+        is_expected = _is_given(kind, self.lab_module) if handled is None else issubclass(kind, handled)
+        if handled is not None and Message in handled and not _is_given(kind, self.lab_module):
             context.effects.append(encoded)  # This harness node deals with the student's types itself.
         elif not is_expected or self._is_new(kind):
             context.log(f"{IGNORED}{encoded.type} to {base_name(encoded.to)}")
@@ -70,25 +70,28 @@ class Router:
         else:
             context.effects += outgoing((encoded.to,), as_type(kind, message), context.nodes)
 
-    def counted_as(self, sender: type[Node], kind: type[Any]) -> type[Any]:
+    def counted_as(self, sender: type[Node], kind: type) -> type[Any]:
         """Return the given type that a message type extends, or else the type itself."""
-        given = self._given_base(kind)
+        given = _given_base(kind, self.lab_module)
         if given is kind or given is Message or getattr(given, NOT_EXTENDED, False):
             return kind
         has_own_handler = handler_for(sender, kind) != handler_for(sender, given)
         return kind if has_own_handler and len(fields(kind)) == len(fields(given)) else given
 
-    def _is_new(self, kind: type[Any]) -> bool:
+    def _is_new(self, kind: type) -> bool:
         """Return whether a result of `counted_as` only borrows the fields of a given type."""
-        return self._given_base(kind) not in (kind, Message)
+        return _given_base(kind, self.lab_module) not in (kind, Message)
 
-    def _given_base(self, kind: type[Any]) -> type[Any]:
-        if self._is_given(kind):
-            return kind
-        return next(base for base in kind.__mro__ if self._is_given(base) and issubclass(base, Message))
 
-    def _is_given(self, kind: type[Any]) -> bool:
-        return kind.__module__.startswith("ds101.") or kind.__module__ == self.lab_module
+@lru_cache(maxsize=256)  # A flood asks about the same type for every message.
+def _given_base(kind: type[Any], lab_module: str) -> type[Any]:
+    if _is_given(kind, lab_module):
+        return kind
+    return next(base for base in kind.__mro__ if _is_given(base, lab_module) and issubclass(base, Message))
+
+
+def _is_given(kind: type[Any], lab_module: str) -> bool:
+    return kind.__module__.startswith("ds101.") or kind.__module__ == lab_module
 
 
 def as_type(given: type[Any], message: Message) -> Any:
