@@ -22,10 +22,15 @@ BETTER_PERIODS = {
     "lab14": ("HEARTBEAT_INTERVAL", 5),
 }
 SHORT_PERIOD = 0.015  # In seconds. In any other lab, a timer with a shorter period counts as polling.
+SHORT_SENDING_PERIOD = 0.006  # In seconds. Such a timer gets a note even if its messages cause most of the work.
 ROUNDING_MARGIN = 0.99
 FEW_FIRINGS = 500  # Runs with fewer are ignored, so that ordinary timers do not add up over many seeds.
 NOTICEABLE_FIRINGS = 5_000  # These take a fraction of a second, so the note comes before the long wait.
 MANY_FIRINGS = 50_000  # A single run with this many is slow, whatever the period.
+TRAFFIC_ADVICE = (
+    "That much traffic can exceed the limits on messages, which can cost points. "
+    "Send a message only when it is due, or give the timer a longer period."
+)
 
 
 class TimerLoad(NamedTuple):
@@ -34,9 +39,10 @@ class TimerLoad(NamedTuple):
     Attributes:
         handler_runs: The number of messages and timers that were handled.
         firings: The number of those that were steady timers.
-        timer: The type of the most frequent steady timer.
+        timer: The type of the most frequent steady timer. One that sends messages nearly as often takes precedence.
         period: That timer's typical delay.
         node_class: The class of its node, which has the trial's settings.
+        sends: Whether that timer sends a message in most of its firings, which is more than polling.
     """
 
     handler_runs: int
@@ -44,6 +50,7 @@ class TimerLoad(NamedTuple):
     timer: str = ""
     period: Seconds = 0.0
     node_class: type | None = None
+    sends: bool = False
 
     @property
     def is_mostly_timers(self) -> bool:
@@ -54,7 +61,8 @@ class TimerLoad(NamedTuple):
     def description(self) -> str:
         """A clause that names the most frequent timer and its period."""
         milliseconds = float(f"{1000 * self.period:.3g}")
-        return f"the timer `{self.timer}` fires about every {milliseconds:g} ms"
+        action = "sends messages" if self.sends else "fires"
+        return f"the timer `{self.timer}` {action} about every {milliseconds:g} ms"
 
 
 class TimerUsage:
@@ -64,7 +72,8 @@ class TimerUsage:
         self.loads: list[TimerLoad] = []
         self._examined = 0
         self._polls = 0
-        self._note = ""
+        self._polling_note = ""
+        self._traffic_note = ""
 
     def total(self) -> TimerLoad:
         """Return the sum of the loads, with the timer of the heaviest one."""
@@ -75,22 +84,29 @@ class TimerUsage:
         )
 
     def note(self, lab: str) -> str:
-        """Return the advice for a solution whose polling slows down the check, or an empty string."""
+        """Return the advice for a solution whose timer slows down the check, or an empty string."""
         for load in self.loads[self._examined :]:
-            if load.is_mostly_timers and load.firings >= FEW_FIRINGS and not self._note:
+            is_chatty = load.sends and load.period < SHORT_SENDING_PERIOD
+            if (load.is_mostly_timers or is_chatty) and load.firings >= FEW_FIRINGS:
                 self._examine(lab, load)
         self._examined = len(self.loads)
-        return self._note
+        return self._traffic_note or self._polling_note  # A timer may send in only some of the runs.
 
     def _examine(self, lab: str, load: TimerLoad) -> None:
         expression, better_period = _better_period(lab, load.node_class)
         is_short = 0 < load.period < ROUNDING_MARGIN * better_period
         if is_short:
             self._polls += load.firings
-        if self._polls >= NOTICEABLE_FIRINGS or load.firings >= MANY_FIRINGS:
+        is_noticeable = is_short and self._polls >= NOTICEABLE_FIRINGS
+        if not is_noticeable and load.firings < MANY_FIRINGS:
+            return
+        cause = f"This check is slow, because {load.description}."
+        if load.sends:
+            self._traffic_note = self._traffic_note or f"{cause} {TRAFFIC_ADVICE}"
+        elif not self._polling_note:
             period = f"a period of `{expression}`" if expression and is_short else "a longer period"
-            self._note = (
-                f"This check is slow, because {load.description}. Being slow costs no points. "
+            self._polling_note = (
+                f"{cause} Being slow costs no points. "
                 f"For a faster check, poll with {period}, or set a timer for the deadline itself."
             )
 

@@ -177,6 +177,27 @@ def test_a_solution_with_the_suggested_period_gets_no_note(period, has_note):
     assert bool(usage.note("lab03")) == has_note
 
 
+class Chatty(Steady):
+    def tick(self, timer):
+        self.broadcast(Echo())
+        self.set_timer(timer, after=0.001)
+
+    @on(Echo)
+    def ignore(self, message, sender):
+        pass
+
+
+def test_a_timer_that_sends_in_a_later_run_is_no_longer_called_harmless(monkeypatch):
+    monkeypatch.setattr("ds101.labs.polling.NOTICEABLE_FIRINGS", 500)
+    usage = TimerUsage()
+    with measuring_timers(usage):
+        STAGE.run(Steady, replace(TRIAL, seconds=2.0))
+        assert "costs no points" in usage.note("lab05")
+        STAGE.run(Chatty, replace(TRIAL, seconds=0.3))
+    assert "`Tick` sends messages about every 1 ms" in usage.note("lab05")
+    assert "costs no points" not in usage.note("lab05")
+
+
 def test_a_run_that_is_too_long_to_shrink_still_has_its_leads(monkeypatch):
     # The library's limit, which applies to shrinking, counts every event.
     monkeypatch.setattr("ds101.trials.trial.MAX_EVENTS", 20)
