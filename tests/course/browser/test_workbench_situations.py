@@ -71,7 +71,7 @@ def test_the_key_recovers_from_endless_loops_stray_keys_and_lost_kernels(address
     expect(cell).to_contain_class("jp-MarkdownCell")
     expect(cell).to_be_focused()
     lab.check()
-    expect(lab.status).to_contain_text("has become text")
+    expect(lab.panel).to_contain_text("has become text")
     page.keyboard.press("y")
     expect(cell).to_contain_class("jp-CodeCell")
     expect(cell).to_be_focused()

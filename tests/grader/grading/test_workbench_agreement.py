@@ -28,10 +28,16 @@ pytestmark = [
 ]
 
 IMPORTS = """from ds101 import Node, Simulation
-from ds101.labs import judge
 from ds101.labs.lab01 import LIMIT, FrameTooLarge
 class Idle(Node): ..."""
-CHECK = 'points = judge("lab01", encode).points\nprint(points)'
+# This test has the task's two properties. The lab's own check would start processes for every example.
+CHECK = """points = 0
+for text in "café", "x" * (2**20 + 1):
+    try:
+        points += 3 * (encode(text) == bytes([0, 0, 0, 5]) + text.encode())
+    except Exception as error:
+        points += isinstance(error, FrameTooLarge) and text != "café"
+print(points)"""
 ANSWER = """def encode(message):
     payload = message.encode()
     if len(payload) > LIMIT:
@@ -122,7 +128,7 @@ class Student:
         """Return the points, or None if the panel names a cell instead of vouching for any."""
         request = {"cells": self.cells, "check": self.cells.index(self.check), "origin": self.cells.index(self.answer)}
         library = '__import__("importlib").import_module("ds101.labs.workbench.kernel")'
-        plan = ast.literal_eval(self.kernel.run(f"{library}.plan({json.dumps(request)!r}).data").result)
+        plan = ast.literal_eval(self.kernel.run(f"print({library}.plan({json.dumps(request)!r}).data)").stdout)
         note = plan.get("note")
         if note and (note["preventsCheck"] or "only if the experiment succeeds" in note["text"]):
             assert note["text"].split("`")[1] in self.cells[note["cell"]].source
@@ -168,14 +174,14 @@ def lab():
     notebook = released("lab01")
     notebook.cells = [tasks_of(notebook)[0], checks_of(notebook)[0]]
     notebook.cells[1].source = CHECK
-    exec(IMPORTS + "\n" + ANSWER + "\n" + CHECK, {})  # The forked processes inherit the modules that this imports.
+    exec(IMPORTS, {})  # The forked processes inherit the modules that this imports.
     return notebook
 
 
 def test_the_key_agrees_with_grading_after_any_edits(kernel, lab, count):
     outcomes = Counter()
 
-    @settings(max_examples=count(25, 400), database=None)
+    @settings(max_examples=count(40, 500), database=None)
     @given(st.lists(EDITS, min_size=1, max_size=6))
     @example([("copy", 4, 5), ("replace", 5, 1)])  # A backup of the answer is changed.
     @example([("copy", 4, 9), ("replace", 5, 1)])  # The same backup is below the check.
