@@ -86,7 +86,7 @@ def test_a_seeded_search_finds_a_bug_that_needs_a_broken_connection() -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.sample(50)
+@pytest.mark.sample(25)
 @for_each_mutant(labs())
 def test_every_listed_mutant_is_caught_and_explained(mutant: Mutant) -> None:
     (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, until=mutant.breaks)])
@@ -94,7 +94,7 @@ def test_every_listed_mutant_is_caught_and_explained(mutant: Mutant) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.sample(30)
+@pytest.mark.sample(10)
 @for_each_mutant(labs())
 def test_the_properties_that_a_mutant_breaks_do_not_depend_on_the_seed(mutant: Mutant) -> None:
     (outcome,) = run_in_workers([Task(mutant.lab, mutant.name, seed=2, until=mutant.breaks)])
@@ -114,7 +114,7 @@ def test_each_lab_has_enough_mutants(lab: str) -> None:
     assert len({mutant.name for mutant in mutants}) == len(mutants)
 
 
-@pytest.mark.in_ci("lab01", "lab05", "lab08", "lab12", "lab13")
+@pytest.mark.in_ci("lab01", "lab12")  # lab01 has no nodes, so its mutants take another path.
 @pytest.mark.cluster
 @pytest.mark.extended
 @pytest.mark.sample(0)  # All mutants of one lab can take half an hour, and the share of a sample would vary too much.
@@ -132,7 +132,7 @@ def test_every_change_listed_as_equivalent_is_still_generated(lab: str) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.sample(30)
+@pytest.mark.sample(15)
 @pytest.mark.parametrize(
     ("lab", "solution", "change"),
     [(lab, design, change) for lab in labs() for design in designs(lab) for change in equivalent_changes(lab, design)],

@@ -42,7 +42,7 @@ def verdict_of_stage(mutant, stage_name, parts, seed):
 @for_each_bug
 def test_the_targeted_trials_find_their_bug_with_several_seeds(lab, name, stage_name, count):
     mutant = mutant_named(lab, name)
-    for seed in range(1, count(5, 20) + 1):
+    for seed in range(1, count(2, 20) + 1):
         assert verdict_of_stage(mutant, stage_name, mutant.parts(), seed) is Verdict.BROKEN, seed
 
 

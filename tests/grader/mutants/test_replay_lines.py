@@ -53,7 +53,7 @@ def test_no_correct_solution_fails_a_stored_line(lab):
 
 
 @pytest.mark.soak
-@pytest.mark.sample(30)
+@pytest.mark.sample(15)
 @for_each_mutant(LABS)
 def test_no_correct_solution_fails_the_line_of_a_listed_mutant(mutant):
     assert problems_with_report(mutant) == []

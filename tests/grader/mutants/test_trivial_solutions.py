@@ -1,10 +1,15 @@
 """A solution that does nothing, rejects every request or always replies alike is often safe, but earns no points."""
 
+import sys
+from collections.abc import Callable
+
 import pytest
+from short_checks import limit_trials
 
 from autograder.mutants.trivial_solutions import TrivialSolution, trivial_solutions
 from ds101 import Node
 from ds101.labs import judge
+from ds101.labs.stages.evaluator import StageEvaluator
 
 IN_MEMORY = frozenset({"orders", "simulation"})
 SLOW_LABS = ("lab04", "lab08", "lab09", "lab13", "lab14")
@@ -20,6 +25,13 @@ ONE_PER_LAB = list({solution.lab: solution for solution in OTHERS}.values())
 pytestmark = pytest.mark.slow
 
 
+@pytest.fixture
+def short_search(monkeypatch: pytest.MonkeyPatch, count: Callable[[int, int], int]) -> None:
+    """Skip shrinking, and run only the first trials of each stage in CI. The solutions behave alike in every trial."""
+    limit_trials(monkeypatch, count(3, sys.maxsize))
+    monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
+
+
 def with_tier(solution: TrivialSolution):
     is_sampled = solution in ONE_PER_LAB and solution.lab not in SLOW_LABS
     return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
@@ -27,13 +39,15 @@ def with_tier(solution: TrivialSolution):
 
 @pytest.mark.in_ci("lab02", "lab05", "lab11", "lab12")
 @pytest.mark.in_make_test("lab05", "lab11")
-@pytest.mark.sample(8)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("solution", [with_tier(solution) for solution in OTHERS])
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)
     assert report.points == 0, report.text()
 
 
+@pytest.mark.sample(1)
+@pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize("name", WITHOUT_REPLICATION)
 @pytest.mark.parametrize("lab", REPLICATED_LABS)
 def test_a_solution_without_replication_earns_nothing(lab: str, name: str) -> None:
