@@ -43,7 +43,13 @@ def course(tmp_path: Path) -> Iterator[Course]:
         yield open_course(tmp_path)
 
 
-@pytest.mark.parametrize("commands", [["ds101 grade"], ["nbgrader generate_assignment --force", "nbgrader autograde"]])
+# Both commands use the same judge and gradebook, and `test_attacks.py` takes the route of `ds101 grade`.
+@pytest.mark.in_ci("nbgrader")
+@pytest.mark.parametrize(
+    "commands",
+    [["ds101 grade"], ["nbgrader generate_assignment --force", "nbgrader autograde"]],
+    ids=["ds101", "nbgrader"],
+)
 def test_the_gradebook_has_one_hold_and_one_final_grade(course: Course, commands: list[str]) -> None:
     for command in commands:
         subprocess.run([sys.executable, "-m", *command.split(), LAB], check=True)

@@ -66,7 +66,7 @@ def edited(lab: str, edits: dict[str, str]) -> tuple[Any, ...]:
     return parts_of(lab, source, "edited")
 
 
-@pytest.mark.in_ci("lab05", "lab09", "lab13")
+@pytest.mark.in_ci("lab05", "lab09")  # A plain object has the bug in lab05, and a node has it in lab09.
 @pytest.mark.extended
 @pytest.mark.sample(0)  # `test_verdicts.py` samples single mutants, whereas this test would grade all mutants of a lab.
 @pytest.mark.timeout(7200)

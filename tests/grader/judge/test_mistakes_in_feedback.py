@@ -13,6 +13,7 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubbl
 
 
 @pytest.mark.extended
+@pytest.mark.usefixtures("few_fresh_processes")
 @pytest.mark.parametrize(
     "mistake",
     [

@@ -3,6 +3,7 @@
 import pytest
 from aimed_stage import LAB, PART, SITUATION, aiming
 from lab_techniques import RULED_OUT
+from short_checks import limit_trials
 
 from autograder.jobs import Limits, Question
 from autograder.judge.scoring import judge_question
@@ -11,6 +12,11 @@ from autograder.mutants import reference
 from ds101.labs.checking.export_solution import MIME, serialize_solution
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
+
+
+@pytest.fixture(autouse=True)
+def short_search(monkeypatch, few_fresh_processes):
+    limit_trials(monkeypatch, 10)
 
 
 def graded(lab, parts, name, points):

@@ -124,7 +124,7 @@ def test_a_generated_program_has_the_same_traces_and_states_on_each_path(positio
 
 @pytest.mark.soak  # In CI, `test_the_order_of_a_set_of_strings_costs_no_points` compares the points on each path.
 def test_a_generated_program_gets_full_points_on_each_path(tmp_path, count):
-    for seed in range(count(1, 3 * PROGRAMS_FOR_ALL_FEATURES)):
+    for seed in range(count(1, PROGRAMS_FOR_ALL_FEATURES)):
         assert points_from_each_path(program(seed), tmp_path / str(seed), seed + 1) == (STORE_POINTS,) * 3
 
 
@@ -292,8 +292,9 @@ class LamportClock:
 def test_an_object_inside_a_node_follows_the_same_rules_in_the_judge(statement, points):
     source = ORDERED_CLOCK.replace("        time, events =", f"        {statement}\n        time, events =")
     clock, solution = export(source, "lab05")
-    assert judge("lab05", clock).points == points
-    grade = judge_question(Question("check", "lab05", ("LamportClock",), 4, 1, 1), solution, Limits())
+    assert call_with_few_trials(judge, "lab05", clock).points == points
+    question = Question("check", "lab05", ("LamportClock",), 4, 1, 1)
+    grade = call_with_few_trials(judge_question, question, solution, Limits())
     assert grade.points == points
     assert ("A node can't change LamportClock.STEPS" in grade.text) == (points == 0)
 

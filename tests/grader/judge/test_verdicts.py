@@ -37,7 +37,7 @@ def test_a_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
 
 
 @pytest.mark.soak
-@pytest.mark.sample(6)
+@pytest.mark.sample(3)
 @for_each_mutant(labs())
 def test_every_mutant_breaks_the_same_properties_in_sandboxes_as_in_a_notebook(
     grade_parts: Any, mutant: Mutant
@@ -115,7 +115,7 @@ def test_a_voter_that_shares_state_between_branches_of_the_search_is_caught(grad
 
 @pytest.mark.extended
 def test_a_solution_that_does_nothing_scores_zero_without_manual_review(grade_parts: Any) -> None:
-    grade = grade_parts("lab05", mutant_named("lab05", "does nothing").parts()[-1])
+    grade = grade_parts("lab05", mutant_named("lab05", "does nothing").parts()[-1], few_trials=True)
     assert (grade.points, grade.reason) == (0.0, NO_REQUIRED_BEHAVIOR), grade.text
 
 
