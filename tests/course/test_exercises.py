@@ -161,6 +161,18 @@ def test_the_answer_passes_the_check_and_the_skeleton_does_not(name):
         assert not re.search(QUOTED_LINE, output, re.M), output
 
 
+# These answers differ from the chapter's in their messages, timing or storage. Most others only rephrase it.
+@pytest.mark.in_ci(
+    "MyShop",
+    "MySeller",
+    "MyBank",
+    "DurableBank",
+    "OrderedReplica-sends",
+    "OrderedReplica-waits",
+    "ConvergingBoard",
+    "MyOnePrimary",
+    "MyStore",
+)
 @pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("right"))
@@ -169,6 +181,8 @@ def test_another_right_answer_is_accepted(name, description):
     assert re.search(APPROVAL, output, re.M), output
 
 
+# CarefulClient needs a real failover for each answer, and its other wrong answers lose writes, as its skeleton does.
+@pytest.mark.in_ci(*(EXPECTED.keys() - {"CarefulClient"}), "CarefulClient-waits for both followers")
 @pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("wrong"))

@@ -4,7 +4,7 @@ import pytest
 from lab_notebooks import WITH_TASKS, check_reference_solution
 
 
-@pytest.mark.in_ci("lab01", "lab05", "lab12")
+@pytest.mark.in_ci("lab01", "lab05")  # lab01 runs with its hidden tests and has no nodes, unlike lab05.
 @pytest.mark.extended
 @pytest.mark.notebook
 @pytest.mark.parametrize("lab", WITH_TASKS)
