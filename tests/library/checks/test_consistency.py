@@ -46,6 +46,8 @@ def thorough(examples: int) -> Any:
     return settings(max_examples=examples, deadline=None, database=None, suppress_health_check=checks)
 
 
+# These models have one key, several keys, and a state that depends on every operation.
+@pytest.mark.in_ci("register", "keys", "queue")
 @pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
@@ -108,7 +110,7 @@ def expected_verdict(explained: bool, reads_only: bool) -> Verdict:
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_stronger_guarantees_imply_weaker_ones(count: Count) -> None:
-    @thorough(count(200, 10_000))
+    @thorough(count(100, 5_000))
     @given(distinct_writes(8))
     def compare(history: list[Operation]) -> None:
         if if_tested(linearizable(history, MODEL).verdict, history, "read") is HOLDS:

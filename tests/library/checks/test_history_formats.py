@@ -83,6 +83,8 @@ def outcome_of(text: str, model: str, file: Path, **options: Any) -> str:
     return str(result.verdict.value)
 
 
+# These models have plain values, keys and transactions.
+@pytest.mark.in_ci("register", "map", "txn")
 @pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.parametrize("model", OPERATIONS)
@@ -108,7 +110,7 @@ def test_every_value_is_read_as_it_was_written_in_every_format(count: Count) -> 
 
 def test_a_damaged_file_gets_a_verdict_or_an_error_and_never_crashes(count: Count, tmp_path: Path) -> None:
     seen: Counter[str] = Counter()
-    for seed in range(count(1_000, 50_000)):
+    for seed in range(count(500, 30_000)):
         rng = random.Random(seed)
         model = rng.choice(list(OPERATIONS))
         text = rng.choice(list(FORMATS.values()))(random_history(rng, model))

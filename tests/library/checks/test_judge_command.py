@@ -6,12 +6,14 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 from history_writers import FORMATS, Event, done, events
+from typer.main import get_command
 from typer.testing import CliRunner, Result
 
 from ds101.checks.files import history_file, history_formats
@@ -22,6 +24,14 @@ WRITE = "0 :invoke :write 1\n0 :ok :write 1\n"
 READ = "0 :invoke :read nil\n0 :ok :read %s\n"
 TXN = "{:process 0, :type :ok, :value [[:w :x 1]]}\n"
 LEVELS = ["read-committed", "snapshot-isolation", "serializable", "strict-serializable"]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def cached_command() -> Iterator[None]:
+    """Build the tree of commands once, instead of for each of several hundred invocations."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("typer.testing._get_command", cache(get_command))
+        yield
 
 
 @pytest.fixture

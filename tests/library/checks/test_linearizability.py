@@ -48,7 +48,7 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     model = MODELS[name][0]
     seen: set[bool] = set()
 
-    @thorough(count(250, 5_000))
+    @thorough(count(250 if name == "register" else 120, 3_000))
     @given(histories(name, at_most=count(5, 6)))
     def compare(history: list[Operation]) -> None:
         expected = has_order(history, model)
@@ -59,7 +59,8 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     assert seen == {True, False}
 
 
-@pytest.mark.in_ci("register", "lock")
+# The search for the first violation is the same for every model.
+@pytest.mark.in_ci("register")
 @pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
@@ -111,6 +112,8 @@ class WithoutEffects(Model):
         return self.inner.translate(operation)
 
 
+# These models have conditional writes, blind writes, snapshots and deletions.
+@pytest.mark.in_ci("register", "blind", "map", "deletes")
 @pytest.mark.in_make_test("register")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)

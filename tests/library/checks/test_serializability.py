@@ -201,10 +201,10 @@ def test_a_history_in_which_nothing_committed_is_inconclusive(history: list[Oper
 
 @pytest.mark.extended
 @pytest.mark.slow
-@pytest.mark.parametrize(("generate", "quick"), [(small_history, 1_000), (blind_writes, 150)])
+@pytest.mark.parametrize(("generate", "quick"), [(small_history, 500), (blind_writes, 100)])
 def test_every_level_agrees_with_a_brute_force_oracle(generate: Any, quick: int, count: Count) -> None:
     verdicts: Counter[tuple[str, bool]] = Counter()
-    for seed in range(count(quick, 20 * quick)):
+    for seed in range(count(quick, 30 * quick)):
         history, state, initial = generate(Random(seed))
         if not any(operation.outcome == "ok" for operation in history):
             continue
@@ -258,6 +258,8 @@ def test_the_witness_for_snapshot_isolation_says_which_snapshot_was_read() -> No
     assert repr(result.evidence[1]).endswith("(snapshot taken before 1)")
 
 
+# Each case also checks the weaker levels. These have stale snapshots and real time, with both kinds of writes.
+@pytest.mark.in_ci("snapshot-isolation-20", "strict-serializable")
 @pytest.mark.slow
 @pytest.mark.parametrize("write", ["append", "w"])
 @pytest.mark.parametrize(

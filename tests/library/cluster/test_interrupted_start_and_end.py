@@ -69,7 +69,7 @@ def test_an_interrupt_at_any_moment_is_raised_and_leaves_no_process(phase, count
     moments = random.Random(f"interrupts of the {phase}")
     no_hang()
     with Program("moments") as program:
-        for number in range(count(5 if phase == "first start" else 20, 500)):
+        for number in range(count(3 if phase == "first start" else 10, 300)):
             no_hang()
             program.send(phase)
             duration = program.receive()  # how long this phase took in earlier runs

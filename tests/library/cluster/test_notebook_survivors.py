@@ -95,6 +95,8 @@ def shut_down(notebook: Notebook) -> None:
     notebook.manager.shutdown_kernel()
 
 
+# The kernel exits by itself, is interrupted first, or gets no chance to clean up.
+@pytest.mark.in_ci("shut_down-between cells", "restart-in a cell", "kill-in a cell")
 @pytest.mark.extended
 @pytest.mark.parametrize("busy", [False, True], ids=["between cells", "in a cell"])
 @pytest.mark.parametrize("end", [restart, shut_down, kill], ids=lambda end: end.__name__)

@@ -334,9 +334,9 @@ def random_value(random, depth=0):
     ]
 
 
-def test_a_marked_value_without_its_deletions_is_the_new_value(page):
+def test_a_marked_value_without_its_deletions_is_the_new_value(page, count):
     random, pairs = Random(3), []
-    for _ in range(600):
+    for _ in range(count(200, 600)):
         old = repr(random_value(random))
         cut, length = random.randrange(len(old)), random.randrange(4)
         pairs += [(repr(random_value(random)), old), (old[:cut] + random.choice("1,)' ") + old[cut + length :], old)]
@@ -353,6 +353,8 @@ def test_a_marked_value_without_its_deletions_is_the_new_value(page):
         assert is_marked == (text != old), (text, old)
 
 
+# The page treats the harness of every lab alike.
+@pytest.mark.in_ci("lab12")
 @pytest.mark.parametrize("lab", ["lab09", "lab12", "lab13"])
 def test_every_step_of_a_mutants_run_is_shown_and_the_harness_is_skipped(opened, lab):
     for case in sorted(load_cases(lab), key=lambda case: len(case.replay)):

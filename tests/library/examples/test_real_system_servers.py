@@ -111,6 +111,8 @@ def test_postgres_needs_a_password_and_records_only_what_a_transaction_did():
     assert not server._folder.exists()
 
 
+# Valkey stands for the servers that run as the current user. PostgreSQL also has shared memory and a setup program.
+@pytest.mark.in_ci("Valkey", "Postgres")
 @pytest.mark.notebook
 @pytest.mark.parametrize(("database", "moment"), [*((name, "running") for name in ACTIONS), ("Postgres", "initdb")])
 def test_a_killed_kernel_leaves_no_server_and_the_next_start_removes_the_rest(tmp_path, monkeypatch, database, moment):

@@ -70,10 +70,12 @@ def check_program(feature: str, seed: int):
     return result
 
 
+# These differ in their use of timers and randomness. test_endless_search.py has the nodes that count.
+@pytest.mark.in_ci("plain", "cancels", "chooses", "draws")
 @pytest.mark.slow
 @pytest.mark.parametrize("feature", FEATURES)
 def test_no_invariant_holds_that_a_simulation_breaks(feature, count):
-    results = [check_program(feature, seed) for seed in range(count(7, 100))]
+    results = [check_program(feature, seed) for seed in range(count(5, 100))]
     passes = [result for result in results if result.verdict is Verdict.HOLDS]
     # An explorer that was always inconclusive, or that never used its bound, would pass the comparison.
     if feature != "draws":

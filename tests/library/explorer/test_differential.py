@@ -210,6 +210,8 @@ def check_violation(case: Case, result: Exploration, is_bad: Predicate) -> None:
         assert is_bad(result.violation.view)
 
 
+# One network has every budget. The others have the faults that change their messages in flight.
+@pytest.mark.in_ci("fifo", "set-crashes", "set-partitions", "multiset-drops", "multiset-duplicates")
 @pytest.mark.in_make_test("fifo")
 @pytest.mark.parametrize("budget", DEFAULT_BUDGETS)
 @pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
@@ -265,6 +267,8 @@ def liveness_cases(network: str) -> Iterator[Case]:
     return (Case(network, budgets[seed // 2 % len(budgets)], seed, live=True) for seed in range(10_000))
 
 
+# Each network and each kind of property occurs once. The next test has the other two pairs.
+@pytest.mark.in_ci("multiset-eventually]", "fifo-eventually_always")
 @pytest.mark.parametrize("kind", LIVENESS_KINDS)
 @pytest.mark.parametrize("network", ["multiset", "fifo"])
 def test_liveness_verdicts_and_counterexamples_match_a_naive_search(network, kind, count):
@@ -278,6 +282,7 @@ def test_liveness_verdicts_and_counterexamples_match_a_naive_search(network, kin
     assert outcomes == {True, False}
 
 
+@pytest.mark.in_ci("multiset-eventually_always", "fifo-eventually]")
 @pytest.mark.parametrize("kind", LIVENESS_KINDS)
 @pytest.mark.parametrize("network", ["multiset", "fifo"])
 def test_liveness_with_a_bound_on_resending_matches_a_naive_search(network, kind, count, monkeypatch):
@@ -314,6 +319,8 @@ def recovery_cases(network: str, make_protocol=protocol) -> Iterator[Case]:
         yield case
 
 
+# The next test has the other network.
+@pytest.mark.in_ci("multiset")
 @pytest.mark.parametrize("network", ["multiset", "fifo"])
 def test_liveness_with_recovery_matches_a_naive_search(network, count):
     finite = (case for case in recovery_cases(network) if not case.deeper)
@@ -324,6 +331,7 @@ def test_liveness_with_recovery_matches_a_naive_search(network, count):
             assert result.violation or result.exhausted
 
 
+@pytest.mark.in_ci("fifo")
 @pytest.mark.parametrize("network", ["multiset", "fifo"])
 def test_recovery_with_a_bound_on_resending_matches_a_naive_search(network, count, monkeypatch):
     monkeypatch.setattr(resending, "STATES_BEFORE_BOUND", 30)

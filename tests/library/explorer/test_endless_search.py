@@ -89,6 +89,8 @@ def test_a_saturated_queue_can_follow_every_step_of_a_real_one(loose, in_order, 
             assert (envelope, network.put((), remaining, envelopes)) in arrivals
 
 
+# Each network and each kind of property occurs once. The next test has the other two pairs.
+@pytest.mark.in_ci("invariants-multiset", "eventually_always-fifo")
 @on_both_networks
 @pytest.mark.parametrize("argument", ["invariants", "eventually_always"])
 def test_a_sender_that_gives_up_far_beyond_the_bound_is_caught(network, argument):
@@ -101,6 +103,7 @@ def test_a_sender_that_gives_up_far_beyond_the_bound_is_caught(network, argument
     assert count(replay(pair(Remembers), result.violation.schedule, network=network).view) == 40
 
 
+@pytest.mark.in_ci("invariants-fifo", "eventually_always-multiset")
 @on_both_networks
 @pytest.mark.parametrize("argument", ["invariants", "eventually_always"])
 def test_a_node_that_counts_more_copies_than_any_search_reaches_is_inconclusive(network, argument):
@@ -119,6 +122,8 @@ def test_a_final_state_that_needs_many_copies_is_found_without_the_bound():
     assert result.violation.schedule.count("Ack") == 13
 
 
+# Each sender and each network occurs once.
+@pytest.mark.in_ci("CountsRetries-multiset", "CountsCopies-fifo")
 @on_both_networks
 @pytest.mark.parametrize("sender", [CountsRetries, CountsCopies])
 def test_a_correct_protocol_with_a_counter_holds(network, sender):
@@ -244,6 +249,8 @@ assert peak() - before < 100_000_000, peak() - before
 """
 
 
+# Either the network or a node grows.
+@pytest.mark.in_ci("long queues", "huge states")
 @pytest.mark.subprocess
 @pytest.mark.needs("linux")
 @pytest.mark.parametrize(

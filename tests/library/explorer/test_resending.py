@@ -54,6 +54,8 @@ def is_done(view):
     return view.state("n1").get("is_done", False)
 
 
+# Each combination of properties occurs once, and each network twice.
+@pytest.mark.in_ci("eventually-fifo", "eventually_always-multiset", "goals-multiset", "invariants-fifo")
 @pytest.mark.parametrize("network", NETWORKS)
 @pytest.mark.parametrize(
     "properties",
@@ -89,6 +91,8 @@ def test_a_receiver_that_acknowledges_only_the_first_copy_is_caught(network):
     assert "lose:n2>n1.Ack" in violation.schedule
 
 
+# The decision to use a bound is the same for both networks.
+@pytest.mark.in_ci("multiset")
 @pytest.mark.parametrize("network", NETWORKS)
 def test_a_finite_search_is_not_bounded_however_many_copies_it_has(network):
     class GivesUp(Peer):

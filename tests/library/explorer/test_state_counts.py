@@ -181,6 +181,8 @@ class ManyCrashPoints(election.Election):
         super().enter(term, vote_for)
 
 
+# Each network and each combination of budgets occurs once or twice.
+@pytest.mark.in_ci("3-0-2-set", "2-1-2-fifo", "2-2-1-multiset", "3-1-1-set")
 @pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
 @pytest.mark.parametrize(("n", "crashes", "timers"), [(3, 0, 2), (2, 1, 2), (2, 2, 1), (3, 1, 1)])
 def test_a_naive_search_finds_the_same_number_of_states(network: str, n: int, crashes: int, timers: int):

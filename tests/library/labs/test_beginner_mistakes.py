@@ -82,7 +82,9 @@ def door(*replacements):
     return source
 
 
-@pytest.mark.in_make_test("lab05")
+# One lab has every mistake, and every lab has a missing decorator. The Raft labs also declare their handlers.
+@pytest.mark.in_ci("lab06", "no_decorator", "lab12-deleted_handler", "lab12-stale_subclass", "lab13-wrong_type")
+@pytest.mark.in_make_test("lab06")
 @pytest.mark.parametrize(
     ("lab", "mistake"), [(lab, mistake) for lab in TARGETS for mistake in MISTAKES if (lab, mistake) not in HARMLESS]
 )

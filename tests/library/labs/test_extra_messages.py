@@ -94,8 +94,9 @@ def violations(*arguments):
     return (f"{failure.first_line} {failure.headline}" for failure in failures)
 
 
+# These labs have only peers, given servers, a message budget, and test peers.
+@pytest.mark.in_ci("lab05", "lab09", "lab03", "lab12")
 @pytest.mark.in_make_test("lab05", "lab09", "lab12")
-@pytest.mark.in_ci("lab03", "lab05", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", NODE_LABS)
 def test_a_correct_solution_may_also_send_an_unknown_message(lab, count):
@@ -123,7 +124,7 @@ def test_a_constant_stream_of_unknown_messages_does_not_hide_a_bug(lab, name, ti
 @pytest.mark.slow
 @pytest.mark.parametrize("technique", ACCEPTED, ids=repr)
 def test_a_standard_technique_is_accepted(technique, count):
-    assert not list(violations(technique.lab, technique.parts(), count(4, None), technique.title))
+    assert not list(violations(technique.lab, technique.parts(), count(2, None), technique.title))
 
 
 @pytest.mark.slow

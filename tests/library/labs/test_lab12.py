@@ -77,6 +77,8 @@ def test_model_checking_of_the_reference_solution_is_exhaustive() -> None:
         assert not looked or looked.count("all ") == looked.count("states"), looked
 
 
+# Each of these needs a different allowance from the checks.
+@pytest.mark.in_ci("alternative 3", "a repeated vote", "uses CheckQuorum", "extra messages")
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.timeout(3600)

@@ -44,12 +44,15 @@ def test_every_task_opens_briefly_and_lists_the_steps_of_its_ladder(name):
         assert len(opening.strip().splitlines()) <= MAX_OPENING_LINES
 
 
+@pytest.mark.in_make_test("lab02", "lab05", "lab06", "lab09")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
 def test_the_reference_solution_passes_every_step(name):
     assert_complete(name, reference(name), REFERENCE)
 
 
+# The tasks of these labs are clients and servers, functions and clocks, replicas, and nodes among test peers.
+@pytest.mark.in_ci("lab02", "lab05", "lab09", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
 def test_every_alternative_design_passes_every_step(name):
@@ -67,6 +70,8 @@ def test_every_other_correct_solution_passes_every_step(name):
         assert_complete(name, parts_in(path, name), path.name)
 
 
+# The stubs of these labs are functions, plain classes, nodes, and subclasses of earlier tasks.
+@pytest.mark.in_ci("lab01", "lab02", "lab05", "lab09", "lab12")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
 def test_an_untouched_task_passes_no_step_even_if_the_earlier_ones_are_solved(name):
@@ -102,6 +107,7 @@ def test_a_step_shows_that_its_request_was_refused(name, part, request_type, ref
     assert any(repr(refusal) in line for result in results for line in result.steps)
 
 
+@pytest.mark.in_make_test("lab02")
 @pytest.mark.parametrize("name", ["lab02", "lab12"])
 def test_each_stage_of_a_growing_solution_passes_more_steps(name):
     stages = [climbs_of(name, parts_in(path, name)) for path in sorted(SAMPLES.glob(f"ladder/{name}_*.py"))]

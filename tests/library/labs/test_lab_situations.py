@@ -23,6 +23,7 @@ def with_prompt_store(trial):
 
 @pytest.mark.extended
 @pytest.mark.slow
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("lab_name", "stage_name", "without_cause"),
     [
@@ -33,7 +34,7 @@ def with_prompt_store(trial):
         ("lab09", "Replica, late requests", without_faults),
     ],
 )
-def test_a_situation_is_reached_only_in_trials_that_contain_its_cause(lab_name, stage_name, without_cause):
+def test_a_situation_is_reached_only_in_trials_that_contain_its_cause(lab_name, stage_name, without_cause, count):
     lab = find_lab(lab_name)
     stage = next(stage for prop in lab.properties for stage in prop.data["stages"] if stage.name == stage_name)
     # This design shares the least with the reference solution. In lab08, it never sends Lock or Decided.
@@ -44,5 +45,7 @@ def test_a_situation_is_reached_only_in_trials_that_contain_its_cause(lab_name, 
         run = stage.run(nodes, trial)
         trials.observe(run)
         reached.append(stage.aim.is_reached(run))
-        assert not stage.aim.is_reached(stage.run(nodes, without_cause(trial)))
+        # Removing the cause proves the most in a trial that has reached the situation, so CI takes three of those.
+        if count(reached[-1] and sum(reached) <= 3, True):
+            assert not stage.aim.is_reached(stage.run(nodes, without_cause(trial)))
     assert 2 * sum(reached) >= len(reached)

@@ -114,7 +114,8 @@ def raw_scores(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
 
 
-@pytest.mark.in_ci("lab01", "lab03", "lab04", "lab05", "lab06", "lab08", "lab09", "lab10", "lab11", "lab14")
+# The tasks of these labs are functions, plain classes, nodes with listed working parts, and a whole service.
+@pytest.mark.in_ci("lab01", "lab05", "lab06", "lab14")
 @pytest.mark.parametrize("lab", labs())
 def test_only_the_listed_working_parts_earn_points(lab: str) -> None:
     assert not list(unlisted_solutions(lab, [each for each in library() if not is_general_helper(each)]))

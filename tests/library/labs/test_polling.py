@@ -136,6 +136,8 @@ def simulated_stages(lab, part):
     return {stage.name: stage for prop in properties for stage in prop.stages if stage.kind == "simulation"}.values()
 
 
+# The limit on events is the same in every lab.
+@pytest.mark.in_ci("lab03")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("lab", "part", "period"), [("lab03", "AdaptiveDetector", 0.05), ("lab11", "Rumor", 0.01), ("lab12", "Raft", 0.01)]

@@ -73,6 +73,8 @@ def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
 # Correct solutions
 
 
+# One extension changes elections, and the other changes replication.
+@pytest.mark.in_ci("PRE_VOTE_AND_CHECK_QUORUM", "OPTIMIZED_REPLICATION")
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*STICKY, "OPTIMIZED_REPLICATION", "EXTRA_MESSAGES"])
@@ -164,6 +166,8 @@ NO_TIMER_AFTER_LEADING = {'            if self.role == "leader":\n              
 REFUSES_EQUAL_LOGS = {"theirs >= (self.entries": "theirs > (self.entries"}
 
 
+# Unknown messages could hide a bug in a timer or a log, and a pre-vote could excuse a refused vote.
+@pytest.mark.in_ci("election timeout", "log consistency check", "edits5-log replication", "edits9-vote granting")
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
@@ -225,6 +229,10 @@ class Leader(Leader):
 """
 
 
+# Each rule occurs once. test_ruled_out.py has the pre-vote of lab12 and reads that bypass the log.
+@pytest.mark.in_ci(
+    "term monotonicity", "leadership transfer", "forwarding", "Only a Vote counts", "must lead to an election"
+)
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
@@ -260,6 +268,8 @@ def test_a_failure_names_the_rule_that_a_technique_breaks(lab: str, edits: Edits
 # Divergent logs
 
 
+# One extension reads the clock, and the other sends unknown messages.
+@pytest.mark.in_ci("PRE_VOTE_WITH_CLOCK", "EXTRA_MESSAGES")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*STICKY, "OPTIMIZED_REPLICATION", "EXTRA_MESSAGES"])
 def test_an_extension_is_elected_again_and_provides_a_snapshot(name: str, count: Callable[[int, int], int]) -> None:

@@ -109,6 +109,8 @@ def test_a_candidate_need_not_lead_once_a_timer_has_started_a_pre_vote(has_given
     assert bool(Monitor(run).leaderships) != has_given_up
 
 
+# One bug concerns the timer itself, and the other needs the node to be elected twice.
+@pytest.mark.in_ci("stale heartbeats skip a tick", "match index survives")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("lab", "name", "stage"),

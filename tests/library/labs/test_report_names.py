@@ -64,8 +64,9 @@ def unknown_names(lab, case):
     return shown - words_in(notebook.read_text(encoding="utf-8")) - words_in("\n".join(sources))
 
 
+# These labs wrap a solution in different ways: with clients, with probes, with given servers and with test peers.
+@pytest.mark.in_ci("lab02", "lab05", "lab06", "lab09", "lab12")
 @pytest.mark.in_make_test("lab02", "lab09")
-@pytest.mark.in_ci(*(lab for lab in LABS if lab != "lab14"))  # lab14 takes longer than all others together.
 @pytest.mark.usefixtures("unhurried_analysis")
 @pytest.mark.parametrize("lab", LABS)
 def test_a_report_has_only_the_names_of_the_notebook_and_the_solution(lab, monkeypatch):

@@ -92,6 +92,8 @@ def test_a_bug_that_resembles_or_accompanies_a_technique_is_reported(edits, name
     assert f"✗ {name}" in report.text()
 
 
+# The tests above have bugs in the two Raft labs.
+@pytest.mark.in_ci("lab03", "lab04", "lab07")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", ["lab03", "lab04", "lab07", "lab12", "lab13"])
 def test_no_listed_bug_is_excused(lab, count):

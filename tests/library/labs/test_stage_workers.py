@@ -12,6 +12,7 @@ from ds101.labs.stages.stage_workers import StageWorkers
 
 pytestmark = pytest.mark.cluster
 LAB, TASK = "lab05", "CausalBroadcast"
+QUICK_TASK = "LamportClock"
 IN_MEMORY = Effort(worlds=frozenset({"orders", "simulation"}))
 
 
@@ -43,7 +44,7 @@ def summary(parts, *, parallel, task=TASK):
 @pytest.mark.extended
 def test_a_correct_solution_gets_the_same_report_from_workers(started):
     parts = reference(LAB)
-    assert summary(parts, parallel=True) == summary(parts, parallel=False)
+    assert summary(parts, parallel=True, task=QUICK_TASK) == summary(parts, parallel=False, task=QUICK_TASK)
     (workers,) = started
     assert workers.results
     assert all(workers.results.values())
@@ -78,7 +79,7 @@ def test_the_check_runs_the_stages_of_a_worker_that_was_killed(monkeypatch):
     monkeypatch.setattr(evaluator, "WORKER_DELAY", 0)
     monkeypatch.setattr(evaluator, "StageWorkers", DoomedWorkers)
     monkeypatch.setattr(stage_workers, "worker_count", lambda: 1)
-    findings, points, _ = summary(reference(LAB), parallel=True)
+    findings, points, _ = summary(reference(LAB), parallel=True, task=QUICK_TASK)
     assert killed[0] is not None
     assert points == sum(find_lab(LAB).property(title).points for title in findings)
 

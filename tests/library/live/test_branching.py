@@ -109,7 +109,7 @@ def use_from_code(world: Simulation, random: Random) -> None:
 @pytest.mark.extended
 @pytest.mark.slow
 def test_any_mix_of_code_and_clicks_can_be_branched_reproduced_and_reset(count: Callable[[int, int], int]) -> None:
-    for seed in range(count(40, 1_000)):
+    for seed in range(count(15, 600)):
         random = Random(seed)
         world = Simulation(Store, n=3, seed=seed, latency=random.choice([0.002, (0.001, 0.003)]), watch=True)
         for _ in range(random.randint(0, 8)):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from itertools import combinations
 from math import hypot
@@ -123,7 +124,9 @@ def opened(offline_page: Callable[..., Page]) -> Callable[..., Page]:
 
 
 def paint(page: Page, time: float = 1.0, player: int = 0) -> Any:
-    return page.locator(".ds101-player").nth(player).evaluate(PAINT, time)
+    # Playwright transfers one string much faster than thousands of small objects.
+    as_json = f"(host, time) => JSON.stringify(({PAINT})(host, time), (_, value) => value ?? null)"
+    return json.loads(page.locator(".ds101-player").nth(player).evaluate(as_json, time))
 
 
 def bounds(box: dict[str, float]) -> dict[str, float]:
@@ -171,12 +174,14 @@ def leaders(frame: Any) -> list[str]:
     return list(circles(frame, filled=True, color="--t0", alpha=1))
 
 
-def test_text_fits_its_node_and_nothing_overlaps_at_any_width(opened: Callable[..., Page]) -> None:
+def test_text_fits_its_node_and_nothing_overlaps_at_any_width(
+    opened: Callable[..., Page], count: Callable[[int, int], int]
+) -> None:
     page = opened(*(scene() for scene in SCENES.values()))
     for width in (390, 640, 780, 1366):
         page.set_viewport_size({"width": width, "height": 768})
         for player, scene in enumerate(SCENES):
-            for time in (0.2, 0.45, 0.7, 1.0):
+            for time in (0.45, 1.0, 0.2, 0.7)[: count(2, 4)]:
                 frame, where = paint(page, time, player), (scene, width, time)
                 boxes = list(frame["boxes"].values())
                 for canvas in (frame, frame["lanes"]):

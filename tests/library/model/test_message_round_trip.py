@@ -28,11 +28,14 @@ def examples(strategy, count):
 
 @pytest.mark.extended
 @pytest.mark.slow
-@settings(max_examples=300)
-@given(messages())
-def test_a_message_of_a_generated_type_survives_encoding(message):
-    assert round_trip(message) == message
-    assert typed(round_trip(message)) == typed(message)
+def test_a_message_of_a_generated_type_survives_encoding(count):
+    @settings(max_examples=count(120, 300))
+    @given(messages())
+    def compare(message):
+        assert round_trip(message) == message
+        assert typed(round_trip(message)) == typed(message)
+
+    compare()
 
 
 def test_every_union_of_two_types_decodes_to_the_original_member():

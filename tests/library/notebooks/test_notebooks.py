@@ -1,8 +1,10 @@
 """Notebooks are built reproducibly from text, and outdated ones are reported."""
 
+import inspect
 import json
 import re
 import shutil
+from functools import cache
 from pathlib import Path
 
 import nbformat
@@ -103,6 +105,15 @@ def root(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.fixture
+def cached_releases(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Start nbgrader only once for the same notebooks, in a test whose labs have no other files."""
+    builder = inspect.getmodule(build)
+    release = builder.release_labs
+    cached = cache(lambda root, labs: release(root, dict(labs)))
+    monkeypatch.setattr(builder, "release_labs", lambda root, labs: cached(root, tuple(labs.items())))
+
+
 def write_chapter(root: Path, text: str = CHAPTER) -> Path:
     (root / "course/source/00-adding.md").write_text(text, encoding="utf-8")
     return root / "course/00-adding.ipynb"
@@ -122,18 +133,12 @@ def contents(root: Path) -> dict[Path, bytes]:
 
 
 @pytest.mark.notebook
-def test_a_chapter_is_built_with_its_outputs(root):
+def test_a_chapter_is_built_with_its_outputs_and_building_again_gives_the_same_bytes(root):
     notebook = write_chapter(root)
     assert list(build(root)) == [notebook]
     prose, first, *_ = cells(notebook)
     assert prose["source"] == ["# Adding"]
     assert first["outputs"][0]["data"] == {"text/plain": ["2"]}
-
-
-@pytest.mark.notebook
-def test_building_again_gives_the_same_bytes_and_runs_nothing(root):
-    notebook = write_chapter(root)
-    list(build(root))
     before = contents(root)
     assert list(build(root)) == []
     list(build(root, anew=True))
@@ -162,7 +167,8 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
 
 @pytest.mark.extended
 @pytest.mark.notebook
-def test_each_kind_of_outdated_file_gets_a_message(root):
+@pytest.mark.usefixtures("cached_releases")
+def test_each_kind_of_outdated_file_gets_a_message_and_a_stray_one_is_removed(root):
     chapter, released = write_chapter(root), write_lab(root)
     assert [message.split(" (")[0] for message in stale(root)] == [
         "course/00-adding.ipynb does not match course/source/00-adding.md",
@@ -172,6 +178,12 @@ def test_each_kind_of_outdated_file_gets_a_message(root):
     list(build(root))
     assert list(stale(root)) == []
 
+    stray = released.parent / "old.svg"
+    stray.write_text("<svg/>", encoding="utf-8")
+    assert [message for message in stale(root) if "old.svg" in message]
+    assert list(build(root)) == [stray]
+    assert not stray.exists()
+
     write_chapter(root, CHAPTER.replace("# Adding", "# Sums"))
     released.write_text(released.read_text(encoding="utf-8").replace("== 3", "== 4"), encoding="utf-8")
     shutil.copy(chapter, root / "course/01-nobody.ipynb")
@@ -180,18 +192,6 @@ def test_each_kind_of_outdated_file_gets_a_message(root):
         "labs/lab07-adding/lab07-adding.ipynb does not match solutions/lab07-adding. Run `make notebooks`.",
         "course/01-nobody.ipynb has no text source. Remove it, or add a source.",
     ]
-
-
-@pytest.mark.extended
-@pytest.mark.notebook
-def test_a_file_that_is_no_longer_released_is_removed(root):
-    released = write_lab(root)
-    list(build(root))
-    stray = released.parent / "old.svg"
-    stray.write_text("<svg/>", encoding="utf-8")
-    assert [message for message in stale(root) if "old.svg" in message]
-    assert list(build(root)) == [stray]
-    assert not stray.exists()
 
 
 @pytest.mark.extended
@@ -212,39 +212,40 @@ def test_a_cell_that_fails_stops_the_build(root, code, message):
     assert not notebook.exists()
 
 
-@pytest.mark.notebook
-def test_outputs_do_not_contain_local_paths(root):
-    notebook = write_chapter(
-        root,
-        "```{code-cell}\n:tags: [raises-exception]\nimport os, json\nprint(os.getcwd())\njson.loads('x')\n```\n",
-    )
+@pytest.fixture(scope="module")
+def outputs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[dict]]:
+    """Build one chapter with a cell for each kind of output, and return the outputs by kind."""
+    sources = {
+        "paths": ":tags: [raises-exception]\nimport os, json\nprint(os.getcwd())\njson.loads('x')",
+        "widget": "from ds101.widgets import predict\npredict('Which?', 'this', 'that')",
+        "picture": "from ds101 import Trace\nfrom ds101.trace import Event\n"
+        "Trace([Event('n1.1', 'crash', 0.1, 'n1', 1, detail='a \"quoted\" <reason>')])",
+    }
+    root = tmp_path_factory.mktemp("outputs")
+    (root / "course/source").mkdir(parents=True)
+    notebook = write_chapter(root, "\n".join(f"```{{code-cell}}\n{code}\n```\n" for code in sources.values()))
     list(build(root))
-    printed, raised = cells(notebook)[0]["outputs"]
+    return {kind: cell["outputs"] for kind, cell in zip(sources, cells(notebook), strict=True)}
+
+
+@pytest.mark.notebook
+def test_outputs_do_not_contain_local_paths(outputs):
+    printed, raised = outputs["paths"]
     assert printed["text"] == ["course\n"]
     assert raised["ename"] == "JSONDecodeError"
     assert not [line for line in raised["traceback"] if str(Path(json.__file__).parent) in line]
 
 
 @pytest.mark.notebook
-def test_a_widget_is_saved_in_a_form_that_displays_without_a_kernel(root):
-    notebook = write_chapter(
-        root, "```{code-cell}\nfrom ds101.widgets import predict\npredict('Which?', 'this', 'that')\n```\n"
-    )
-    list(build(root))
-    ((output,),) = (cell["outputs"] for cell in cells(notebook))
+def test_a_widget_is_saved_in_a_form_that_displays_without_a_kernel(outputs):
+    (output,) = outputs["widget"]
     assert set(output["data"]) == {"text/html", "text/plain"}
     assert output["data"]["text/plain"] == ["Predict: Which?  ( ) this  ( ) that"]
 
 
 @pytest.mark.notebook
-def test_a_picture_is_saved_as_an_image_with_alternative_text(root):
-    notebook = write_chapter(
-        root,
-        "```{code-cell}\nfrom ds101 import Trace\nfrom ds101.trace import Event\n"
-        "Trace([Event('n1.1', 'crash', 0.1, 'n1', 1, detail='a \"quoted\" <reason>')])\n```\n",
-    )
-    list(build(root))
-    ((output,),) = (cell["outputs"] for cell in cells(notebook))
+def test_a_picture_is_saved_as_an_image_with_alternative_text(outputs):
+    (output,) = outputs["picture"]
     html = "".join(output["data"]["text/html"])
     assert "<svg" not in html
     assert re.search(r'<img src="data:image/svg\+xml;base64,[\w+/=]+" alt="Space-time diagram of n1\. .*crash', html)

@@ -1,6 +1,7 @@
 """Each level can be won in par moves, accepts its right fixes and rejects plausible wrong ones."""
 
 from dataclasses import replace
+from functools import cache
 from importlib import import_module
 from itertools import count
 from pathlib import Path
@@ -58,34 +59,55 @@ def test_the_fewest_moves_that_win_are_par_and_replay_confirms_the_win(name):
     assert bool(level.task) == (name in WITH_FIX)
 
 
-@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "paxos", "kafka_279")
-@pytest.mark.in_make_test(*QUICK_LEVELS)
+def cases_of(table, *more):
+    return [(name, description) for name in WITH_FIX for description in (*more, *getattr(fixes_of(name), table))]
+
+
+@cache
+def attack_on_right_fix(name, description):
+    return attack(name, fixes_of(name).RIGHT[description])
+
+
 @pytest.mark.parametrize("name", WITH_FIX)
-def test_the_right_fixes_are_accepted(name):
+def test_a_level_lists_a_right_fix_and_several_wrong_ones(name):
     assert fixes_of(name).RIGHT
-    for description, replacements in fixes_of(name).RIGHT.items():
-        result = attack(name, replacements)
-        assert result.is_accepted, f"{description}: {result}"
-        assert (result.verdict is Verdict.HOLDS) != ("bounded" in result.summary)
-        assert f"did not check {result.fixed.level.unchecked}." in result.summary
+    assert len(fixes_of(name).WRONG) >= 3
 
 
-@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote", "quorum_read", "kafka_101")
+# Of the larger levels, one has reboots, and the other has an opening, a variant and a bounded search.
+@pytest.mark.in_ci(*QUICK_LEVELS, "forgotten_vote-every vote is stored", "paxos-accepting raises the promise")
 @pytest.mark.in_make_test(*QUICK_LEVELS)
-@pytest.mark.parametrize("name", WITH_FIX)
-def test_the_original_code_and_the_wrong_fixes_are_rejected(name):
-    wrong = fixes_of(name).WRONG
-    assert len(wrong) >= 3
-    for description, (replacements, phrase) in {"no change": ([], "is now false"), **wrong}.items():
-        result = attack(name, replacements)
-        assert not result.is_accepted, description
-        assert not result.error, f"{description}: {result}"
-        report = result.summary
-        if result.game is not None:
-            for move in result.counterexample:
-                result.game.play(result.game.stepper.name(move))
-            report += result.game.outcome
-        assert phrase in report, f"{description}: {report}"
+@pytest.mark.parametrize(("name", "description"), cases_of("RIGHT"))
+def test_a_right_fix_is_accepted(name, description):
+    result = attack_on_right_fix(name, description)
+    assert result.is_accepted, result
+    assert (result.verdict is Verdict.HOLDS) != ("bounded" in result.summary)
+    assert f"did not check {result.fixed.level.unchecked}." in result.summary
+
+
+# In the larger levels, each of these fixes fails in a different phase of the attack or in a different variant.
+@pytest.mark.in_ci(
+    *QUICK_LEVELS,
+    "forgotten_vote-a reboot erases the stored vote",
+    "forgotten_vote-a leader needs all three votes",
+    "quorum_read-the write-back overwrites a newer version",
+    "quorum_read-the reader asks every replica",
+    "kafka_101-a follower with records does not fetch",
+    "kafka_279-stall instead of repeating the query",
+)
+@pytest.mark.in_make_test(*QUICK_LEVELS)
+@pytest.mark.parametrize(("name", "description"), cases_of("WRONG", "no change"))
+def test_the_original_code_and_the_wrong_fixes_are_rejected(name, description):
+    replacements, phrase = {"no change": ([], "is now false"), **fixes_of(name).WRONG}[description]
+    result = attack(name, replacements)
+    assert not result.is_accepted
+    assert not result.error, result
+    report = result.summary
+    if result.game is not None:
+        for move in result.counterexample:
+            result.game.play(result.game.stepper.name(move))
+        report += result.game.outcome
+    assert phrase in report
 
 
 @pytest.mark.parametrize(
@@ -125,7 +147,7 @@ def test_an_attack_says_how_far_it_has_come():
 
 
 def test_the_verdict_compares_the_budgets_of_the_attack_with_the_players():
-    result = attack("forgotten_vote", right_fix("forgotten_vote"))
+    result = attack_on_right_fix("forgotten_vote", "every vote is stored")
     assert "every interleaving, with 4 timers and 2 reboots (you had 3 timers and 1 reboot)." in result.summary
     assert "Like you, it had 3 timers and 1 reboot." in attack("forgotten_vote", []).summary
 
@@ -154,6 +176,8 @@ def test_a_counterexample_without_the_opening_says_so():
     assert "cannot replay the opening of this level, so the attack dropped it" in result.summary
 
 
+# Both names make a step of the opening impossible.
+@pytest.mark.in_ci("Promise")
 @pytest.mark.extended
 @pytest.mark.parametrize(("old", "new"), [("Prepare", "Ask"), ("Promise", "PromiseReply")])
 def test_renaming_a_message_of_the_opening_does_not_pass_for_a_fix(old, new):

@@ -89,6 +89,8 @@ BUDGETS = [
 ]
 
 
+# Between them, these budgets have every kind of fault.
+@pytest.mark.in_ci("duplicates", "partitions", "fifo")
 @pytest.mark.extended
 @pytest.mark.parametrize("budgets", BUDGETS, ids=str)
 def test_a_generated_puzzle_can_be_won_exactly_if_explore_breaks_it_and_in_as_few_steps(budgets):

@@ -41,6 +41,8 @@ def interpreter(version: str) -> str:
     return str(ROOT / f".venv-{version}" / "bin" / "python")
 
 
+# CI has the oldest and the newest version.
+@pytest.mark.in_ci("3.11", "3.15")
 @pytest.mark.subprocess
 @pytest.mark.parametrize("version", [RUNNING, *OTHERS])
 def test_a_seed_gives_the_same_bytes_in_every_python_under_every_hash_seed(version):

@@ -98,9 +98,9 @@ def test_recording_state_changes_does_not_affect_the_decisions():
 
 @pytest.mark.extended
 @pytest.mark.slow
-def test_a_correct_store_passes_every_subsequence_of_a_script():
+def test_a_correct_store_passes_every_subsequence_of_a_script(count):
     nodes, random = raft(correct_solutions("lab13")["reference"]), Random(1)
-    for trial in trials(15):
+    for trial in trials(count(4, 15)):
         trial.run(buggy_raft("counts only itself"), watch=False)
         kept = trial.script.with_steps(step for step in trial.script.steps if random.random() < 0.7)
         run = replace(trial, script=kept, n=3).run(nodes, watch=False)
@@ -108,6 +108,8 @@ def test_a_correct_store_passes_every_subsequence_of_a_script():
         assert has_right_outcomes(run).verdict is not Verdict.BROKEN
 
 
+# One design has a free-running timer, and the other has leader stickiness.
+@pytest.mark.in_ci("alternative 3", "CheckQuorum")
 @pytest.mark.slow
 @pytest.mark.parametrize("design", ["alternative 3", "pre-vote with a clock", "pre-vote and CheckQuorum"])
 def test_the_leader_changes_whatever_the_timers_are_for(design):
@@ -118,6 +120,9 @@ def test_the_leader_changes_whatever_the_timers_are_for(design):
         assert available(run)
 
 
+# These bugs need a reboot, a partition and a crash within a handler. A digest in test_seed_stability.py also pins the
+# decisions of the tactics.
+@pytest.mark.in_ci("vote not restored", "local reads", "installs in two writes")
 @pytest.mark.in_make_test("vote not restored", "local reads")
 @pytest.mark.slow
 @pytest.mark.parametrize(

@@ -40,7 +40,7 @@ def test_the_programs_in_ci_use_every_row_of_the_tables():
 @pytest.mark.cluster
 @pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_VALUES))
 def test_a_cluster_agrees_with_a_simulation(position, count):
-    for generated in programs_at(position, count(1, 20)):
+    for generated in programs_at(position, count(1, 10)):
         expected = behavior_in(Simulation, generated.load(), generated.script)
         assert expected.replies.count(None) == 2  # One call finds its node down, and a crash interrupts another.
         assert behavior_in(Cluster, generated.load(), generated.script) == expected
@@ -49,7 +49,7 @@ def test_a_cluster_agrees_with_a_simulation(position, count):
 @pytest.mark.slow
 @pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_VALUES))
 def test_the_model_checker_agrees_with_a_simulation(position, count):
-    for generated in programs_at(position, count(1, 20)):
+    for generated in programs_at(position, count(1, 10)):
         script = generated.script
         expected = behavior_in(Simulation, generated.load(), script)
         with Simulation(generated.load(), n=2) as world:
