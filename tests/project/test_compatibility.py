@@ -16,6 +16,7 @@ import tarfile
 from collections.abc import Iterable, Iterator
 from contextlib import closing
 from dataclasses import asdict
+from functools import cache
 from itertools import permutations
 from pathlib import Path
 
@@ -125,6 +126,7 @@ def release_and_lab(path: Path) -> str:
     return f"{path.parents[1].name} {path.name[:5]}"
 
 
+@cache  # Most entries are the same in every release.
 def incompatibility(entry: str) -> str:
     """Describe how an API entry, written as `module:name(parameters)`, is broken. Return "" if it still works."""
     name, bracket, rest = entry.partition("(")
@@ -336,6 +338,17 @@ def unpack(archive: Path, folder: Path) -> dict[str, bytes]:
     return files
 
 
+@pytest.mark.needs("linux")
+@for_each("graders-file.csv")
+def test_a_graders_file_is_still_read(recorded: Path):
+    from autograder.grading.reports.grade_files import read_grade_file
+
+    (row,), problems = read_grade_file(recorded)
+    assert (row.entry.points, row.entry.comment, problems) == (GRADERS_POINTS, GRADERS_COMMENT, [])
+    assert not row.is_edited
+
+
+@pytest.mark.in_ci("1.0.0", NEWEST)  # The oldest file has no backup of its points.
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.needs("linux")
@@ -351,6 +364,17 @@ def test_a_graders_file_is_still_imported_into_its_course(recorded: Path, tmp_pa
         assert book.find_comment(*answer).manual_comment == GRADERS_COMMENT
 
 
+@pytest.mark.needs("linux")
+@for_each("course.tar.xz")
+def test_the_record_of_a_course_folder_is_still_read(recorded: Path, tmp_path):
+    from autograder.course_folder.record import read_record
+
+    old = json.loads(unpack(recorded, tmp_path)["course/ds101-course.json"])
+    current = read_record(tmp_path / "course")
+    assert (current.version, current.checks, current.copies) == (old["version"], old["checks"], old["copies"])
+
+
+@pytest.mark.in_ci("0.18.0", NEWEST)  # These are the longest upgrade and the shortest one.
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.needs("linux")
@@ -400,7 +424,18 @@ def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
     assert asdict(course.limits).items() >= dict(course.setting("limits", {})).items()
 
 
+@pytest.mark.needs("linux")
+@for_each("exam")
+def test_the_record_of_an_exam_is_still_read(recorded: Path, tmp_path):
+    from autograder.exam.folder import read_record
+
+    seed = json.loads((recorded / "seed.json").read_bytes())
+    current = read_record(shutil.copytree(recorded, tmp_path / "exam"), None, force=False)
+    assert {name: getattr(current, name) for name in seed} == seed
+
+
 @pytest.mark.in_make_test(NEWEST)
+@pytest.mark.in_ci("0.9.0", "0.18.0", NEWEST)  # Each has a different edition of the questions.
 @pytest.mark.needs("linux")
 @for_each("exam")
 def test_an_exam_folder_still_produces_the_same_exams(recorded: Path, tmp_path):

@@ -15,6 +15,20 @@ from ds101.labs.editions import EDITIONS, FIRST, NEWEST
 FRESH_RECORD = "Run `make versions`."
 
 
+def required_record(edition):
+    record = read_record(edition)
+    assert record, f"Edition {edition} has no record. {FRESH_RECORD}"
+    return record
+
+
+def recorded_scores():
+    """Yield a case for each recorded score. A new edition has none until `make versions` has run."""
+    for edition in EDITIONS:
+        for lab, promised in read_record(edition).get("labs", {}).items():
+            for name, score in promised["scores"].items():
+                yield pytest.param(edition, lab, {"scores": {name: score}}, id=f"{edition}-{lab}-{score['task']}")
+
+
 def hint(edition):
     return ADVICE if is_final(read_record(edition)) else FRESH_RECORD
 
@@ -22,25 +36,25 @@ def hint(edition):
 @pytest.mark.parametrize("edition", EDITIONS)
 def test_the_record_of_a_released_edition_comes_from_its_first_release(edition):
     is_unreleased = __version__.startswith(f"{edition}.0") and not is_release(__version__)
-    assert read_record(edition)["release"] == (__version__ if is_unreleased else f"{edition}.0"), FRESH_RECORD
+    assert required_record(edition)["release"] == (__version__ if is_unreleased else f"{edition}.0"), FRESH_RECORD
 
 
 def test_the_newest_record_covers_every_lab():
-    assert read_record(NEWEST)["labs"].keys() == VERSIONS.keys(), FRESH_RECORD
+    assert required_record(NEWEST)["labs"].keys() == VERSIONS.keys(), FRESH_RECORD
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", EDITIONS)
 def test_no_trial_rule_step_or_property_has_been_added_and_the_points_are_the_same(edition):
+    assert all(promised["scores"] for promised in required_record(edition)["labs"].values())
     assert list(broken_promises(edition)) == [], hint(edition)
 
 
-@pytest.mark.in_ci("1.1-lab01", "1.1-lab05", "1.2-lab05")
+# CI scores a task without nodes and a task with nodes in each edition. In 1.2, the decoder also earns points for steps.
+@pytest.mark.in_ci("1.1-lab01-Decoder", "1.2-lab01-Decoder", "1.1-lab05-VectorClock", "1.2-lab05-CausalBroadcast")
 @pytest.mark.extended
-@pytest.mark.parametrize(("edition", "lab"), [(each, lab) for each in EDITIONS for lab in read_record(each)["labs"]])
-def test_no_recorded_score_has_fallen(edition, lab):
-    promised = read_record(edition)["labs"][lab]
-    assert promised["scores"]
+@pytest.mark.parametrize(("edition", "lab", "promised"), list(recorded_scores()))
+def test_no_recorded_score_has_fallen(edition, lab, promised):
     assert list(fallen_scores(promised, current_scores(lab, promised, edition))) == [], hint(edition)
 
 

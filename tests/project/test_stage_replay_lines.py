@@ -61,7 +61,16 @@ def test_every_recorded_stage_is_still_known(path):
 
 
 @pytest.mark.in_make_test(f"{NEWEST} lab05", f"{NEWEST} lab09")
-@pytest.mark.in_ci("lab05", "lab06", "lab09", "lab10", "lab12", f"{NEWEST} lab01", "adversary")
+@pytest.mark.in_ci(
+    *(f"{NEWEST} {lab}" for lab in ("lab01", "lab05", "lab09")),  # Inputs, interleavings and fault schedules.
+    "0.18.0 lab05",  # The oldest lines.
+    "0.18.0 lab10",
+    "lab06 whole system",  # Drifting clocks.
+    "lab12 Raft among",  # Scripted peers.
+    "lab12 three nodes and a crash",
+    f"{NEWEST} lab13 CompactStore, adversary",  # An adversary's script.
+    "lab14 Store, adversary",
+)
 @pytest.mark.sample(10)
 @pytest.mark.cluster
 @for_each_line(real=False)
@@ -71,7 +80,7 @@ def test_a_line_still_gives_its_verdict(path, entry):
     assert finding.verdict.name == entry["verdict"], finding.headline
 
 
-@pytest.mark.in_ci("lab05", f"{NEWEST} lab12")
+@pytest.mark.in_ci("lab05 CausalBroadcast", f"{NEWEST} lab12")  # The other tasks of lab05 use the same kind of stage.
 @pytest.mark.sample(3)
 @pytest.mark.extended
 @pytest.mark.cluster
