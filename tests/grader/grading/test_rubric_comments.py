@@ -29,7 +29,15 @@ def test_the_items_of_a_list_are_found_again_in_a_comment(items, bullet, line_br
         "- Loss (1 point)\n- Delay",
         "- -1 point for a typo\n- -1 point for no example",
         "- Full credit: both\n- No credit: neither",
+        "- Full: both\n- Partial: only one",
+        "- Loss\n- Accept any example",
+        "- Loss\n- Up to two examples",
     ],
 )
 def test_an_ambiguous_mark_scheme_has_no_items(mark_scheme):
     assert rubrics.mark_scheme_items(mark_scheme, 2) == []
+
+
+@pytest.mark.parametrize("item", ["Explains at most once", "Names the accept phase", "Partial failure is named"])
+def test_an_item_may_use_the_terms_of_the_course(item):
+    assert rubrics.mark_scheme_items(f"- {item}\n- Proposes a fix", 2) == [item, "Proposes a fix"]
