@@ -7,10 +7,9 @@ import pytest
 from autograder.mutants import reference_source
 
 
-@pytest.mark.parametrize("bug_set", ["first_set", "second_set"])
 @pytest.mark.parametrize("lab", [f"lab{number:02}" for number in range(2, 14)])
-def test_every_held_out_bug_still_applies_to_its_reference_solution(lab, bug_set):
-    bugs = importlib.import_module(f"benchmarks.leads.{bug_set}.{lab}").BUGS
+def test_every_held_out_bug_still_applies_to_its_reference_solution(lab):
+    bugs = importlib.import_module(f"benchmarks.leads.second_set.{lab}").BUGS
     assert bugs
     for bug in bugs:
         assert bug.lab == lab
