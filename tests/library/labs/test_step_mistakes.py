@@ -1,0 +1,431 @@
+"""A lab's step rejects the mistakes that its description forbids, and accepts unusual solutions."""
+
+import re
+from dataclasses import replace
+from functools import partial
+
+import pytest
+from lab_steps import parts_with, step_named
+
+from autograder.mutants import lab08, lab11, lab12, lab13, parts_of, reference, reference_source
+from autograder.mutants.lab02 import ANSWER, STORE
+from autograder.mutants.lab04 import SCORE
+from ds101 import on
+from ds101.labs import lab09
+from ds101.labs.ladders.climb import climb
+from ds101.labs.ladders.ladder import MACHINE_FAULT
+from ds101.labs.specification import find_lab
+from ds101.verdict import Verdict
+
+VOLATILE_REPLY = "self.answers[request.client] = Reply("
+FLAG_NOT_RESET = {
+    "self.gives_up, self.meant_for = False, self.incarnation": "self.meant_for = self.incarnation",
+    "charge.within)\n        self.ask()": "charge.within)\n"
+    "        self.send(SERVER, Request(self.id, self.number, self.card))\n"
+    "        self.set_timer(RetryDue(self.number), after=RETRY)",
+}
+SECOND_REPLY = {ANSWER: f"{ANSWER}            self.send(sender, Reply(kept.number, kept.card, 2))\n"}
+KEEPS_REQUESTING = {"else:\n            self.send(SERVER, Request": "self.send(SERVER, Request"}
+STORES_CHARGES = {VOLATILE_REPLY: f"self.storage['total'] = charges; {VOLATILE_REPLY}"}
+READDRESSES = {"= False, self.incarnation": "= False, 0", "if self.meant_for == 0:": "if True:"}
+CONCLUSION = "self.merge_news({target: (self.table[target][0], True)})"
+SEND = ',\n        which the message will carry."""\n        ### BEGIN SOLUTION\n        return self.tick()'
+SECOND_COUNTER = '"""\n        self.sends = getattr(self, "sends", 0) + 1\n        return '
+REFUSE = "self.send(holder, Refused(request.client))"
+FORWARD = "self.send(STORE, Write(request.text, self.token, client))"
+REPLIES_IN_ORDER = {
+    FORWARD: f'{FORWARD}; self.clients = [*getattr(self, "clients", []), client]',
+    "self.send(answer.client,": "self.send(self.clients.pop(0),",
+}
+ACKNOWLEDGE = "self.send(server, ShardInstalled("
+IS_LOCKED = "if self.has(number) and self.lock_on(number):"
+HAS_NEXT_SHARD = "len(self.lock_on(number)[1]) < len(self.lock_on(number)[0].amounts)"
+SUBCLASS_OF_REPLY = {
+    "class ShardServer(": "class Receipt(Balances):\n    pass\n\n\nclass ShardServer(",
+    "Balances(dict(": "Receipt(dict(",
+}
+ONE_KEY = {f"known(request.key)\n        {rest}": f"known('list')\n        {rest}" for rest in ("self.send", "dot")}
+ONLY_OWN_NEWS = {
+    "{tell.news: True}": "{tell.news: self.id}",
+    "Gossip(self.state)": "Gossip({news: node for news, node in self.state.items() if node == self.id})",
+}
+TERM_AND_INDEX = "theirs[0] >= self.entries.last_term and theirs[1] >= self.entries.last_index"
+FIRST_ADDRESS = "            self.waiting.setdefault((request.client, request.number), client)\n"
+APPEND = "(self.entries.replace_after(self.entries.last_index, [entry]))"
+
+
+def quick(step, bug, phrase="", *, error=None, diagnose=False, marks=()):
+    """Return a case whose headline contains `phrase`. The solution may raise only the exception named `error`."""
+    return pytest.param(step, bug, phrase, error, diagnose, marks=marks)
+
+
+diagnosed = partial(quick, diagnose=True)
+slow = partial(quick, marks=pytest.mark.slow)
+
+MISTAKES = {
+    "lab01": [
+        slow("rejects_invalid_frames", {"if length > LIMIT": "if length >= LIMIT"}, error="FrameTooLarge"),
+        slow("returns_reply", {"\n    connection.sendall": "\n    connection.send"}, "sent only"),
+        slow("times_out", {"connection.settimeout(timeout)\n    connection.s": "connection.s"}, "TimeoutError"),
+    ],
+    "lab02": [
+        slow("answers_retry", SECOND_REPLY, "two different replies"),
+        slow("survives_restart", "charge stored first", "should have had charges=1"),
+        slow("survives_restart", "answer stored first", "should have had charges=2"),
+        diagnosed("reports_done", {"self.number = 0": "self.number = -1"}, "should have been positive"),
+        diagnosed("reports_done", {"self.number = 0": "self.number = -2"}, "with number=-1"),
+        slow("retries", "new number for each retry", "the same number"),
+        slow("ignores_earlier_answer", "second outcome", "3 outcomes for 2"),
+        diagnosed(
+            "reports_unknown", {"= False, self.incarnation": "= self.gives_up, self.incarnation"}, "already given up"
+        ),
+        slow("reports_unknown", FLAG_NOT_RESET, "already given up"),
+        slow("reports_unknown", "timers not canceled", "after only 1.0"),
+        slow("reports_failed", KEEPS_REQUESTING, "after it had given up"),
+        slow("reports_failed", "any answer accepted", "should have sent Unknown"),
+        slow("executes_once", STORES_CHARGES, "Request changed self.storage"),
+        slow("takes_new_incarnation", "volatile table stored", "Cancel changed self.storage"),
+        diagnosed(
+            "learns_incarnation", {"self.number, self.meant_for))": "self.number))"}, "operation had incarnation=1"
+        ),
+        diagnosed(
+            "learns_incarnation",
+            {"self.meant_for = refused.incarnation": "refused.number = 1"},
+            "Create a new",
+            error="FrozenInstanceError",
+        ),
+        slow("reports_unknown_after_restart", READDRESSES, "should have sent Unknown"),
+        diagnosed("ignores_delayed_refusal", {"<= self.meant_for": "< self.meant_for"}, "should have sent Done"),
+        diagnosed("ignores_delayed_refusal", {"max(self.incarnation, refused": "(refused"}, "should have sent Done"),
+    ],
+    "lab03": [
+        diagnosed("sends_heartbeats", {"timer, after=self.PERIOD": "timer, after=1"}, "PERIOD was 0.5 s"),
+        slow("suspects_silent_peer", {"after=self.TIMEOUT": "after=3"}, "only after 6.0"),
+        slow("measures_from_heartbeat", "hard-coded timeout", "only after 4.5"),
+        slow("waits_longer", "late doubling", "only after 4.5"),
+        diagnosed("begins_probe", {"Ping(self.id,": "Ping('me',"}, "with origin='me'"),
+        slow("probes_in_turn", "random target", "did not ping"),
+        diagnosed(
+            "asks_helpers", {"!= self.target]": "!= self.target and not self.is_suspected(peer)]"}, "which it suspected"
+        ),
+        diagnosed("asks_helpers", {"min(self.HELPERS, len(others))": "self.HELPERS"}, error="ValueError"),
+        slow("asks_helpers", "all helpers", "HELPERS was 1"),
+        slow("asks_helpers", "needless help", "had been answered"),
+        diagnosed(
+            "counts_relayed_ack",
+            {"elif ack.number": "elif sender == self.target and ack.number"},
+            "should have trusted",
+        ),
+        diagnosed("counts_relayed_ack", {"elif ack.number": "if ack.number"}, "should have suspected"),
+        diagnosed(
+            "keeps_newer_entry",
+            {"ping.number, self.outgoing_news()": "ping.number, ping.news"},
+            "Ack with outdated news",
+        ),
+        diagnosed(
+            "keeps_newer_entry", {"request.number, self.outgoing_news()": "request.number, {}"}, "Ping with news={}"
+        ),
+        diagnosed(
+            "keeps_newer_entry", {"max(self.table[node], entry)": "entry"}, "for n3. It should have had (0, True)"
+        ),
+        diagnosed(
+            "spreads_failed_probe", {CONCLUSION: f"{CONCLUSION}\n        else: self.trust(target)"}, "no refutation"
+        ),
+        slow("spreads_failed_probe", "first incarnation", "should have suspected"),
+    ],
+    "lab04": [
+        slow("times_out", "hard-coded timeout", "should have received no reply"),
+        slow("avoids_dead_backends", "never heard", "which was dead"),
+        slow("chooses_lowest_load", "idle but dead", "which was dead"),
+        slow("backs_off", "linear backoff", "between 0.5 and 1"),
+        slow("backs_off", "cap after jitter", "all equal"),
+        slow("backs_off", "clamped jitter", "at an end"),
+        slow("survives_restart", {SCORE: "hash(key) ^ hash(backend)"}, "moved from"),
+    ],
+    "lab05": [
+        slow("counts_sends", {f"timestamp{SEND}": SECOND_COUNTER + "self.sends"}),
+        slow("counts_sends_in_own_entry", {f"vector{SEND}": SECOND_COUNTER + "{**self.counts, self.me: self.sends}"}),
+    ],
+    "lab06": [
+        slow("compares_tokens", {REFUSE: f'{REFUSE}; self.storage["token"] = request.token'}),
+        slow("reads", "refused text stored"),
+        slow("queues", "first request answered"),
+        slow("relays", REPLIES_IN_ORDER),
+        slow("ignores_overtaken_grant", {"if until > self.until:": "if granted.token >= self.token:"}),
+    ],
+    "lab07": [
+        slow("spreads", {"sum(key.encode()) % parts": "sum(key.encode()) % 4"}),
+        slow("maps", {"in pairs for new": "in pairs[:1] for new"}),
+        slow("renames", "no partitioning"),
+        slow("reports", {"Done(renamed.task)": "Done(Task('map', 0))"}),
+        slow("reduces", "no temporary file"),
+        slow("reduces", "sorted values"),
+        slow("assigns", "single worker"),
+        slow("completes_maps", {"if done.task in self.left:": "if True:"}, error="ValueError"),
+        slow("completes_reduces", "credits the latest assignment"),
+        slow(
+            "retries",
+            {"self.hand_out(overdue.name)": "if self.given[overdue.name] in self.left: self.hand_out(overdue.name)"},
+        ),
+    ],
+    "lab08": [
+        slow("reports_configuration", {"[FIRST] * self.SHARDS)": "[FIRST] * 8)"}),
+        slow("keeps_configuration", "number stored last"),
+        slow("keeps_configuration", {"1, servers, owners)": "1, sorted({*owners}), owners)"}),
+        slow("executes", {"min(balances.values())": "max(balances.values())"}),
+        diagnosed("executes", {"min(balances.values()) >= 0": "True"}, "with balances={'ada': -1}"),
+        slow("keeps_shards", "reply stored first"),
+        quick("hands_over", "table left behind"),
+        slow("resends", {ACKNOWLEDGE: f"    {ACKNOWLEDGE}"}),
+        slow("ignores_old_messages", "configuration number ignored"),
+        quick("ignores_old_messages", "any acknowledgment counts", error="TypeError"),
+        quick("remembers_handovers", "redirected retransmission"),
+        slow("follows_reassignments", "configuration number as version"),
+        slow("repeats_result", {lab08.IS_DONE: "if request.number <= done and not found:"}),
+        slow("isolates", "reads bypass locks"),
+        quick("isolates", "unordered locking"),
+        slow("survives_loss", {"self.has(self.next_shard(lock.request, lock.found))": "True"}, error="TypeError"),
+        slow("survives_crash_in_handler", {IS_LOCKED: IS_LOCKED.replace(":", f" and {HAS_NEXT_SHARD}:")}),
+        quick("ignores_earlier_transfers", {"lock and lock[0] == decision.request": "lock"}, "{'ada': 65, 'bo': 135}"),
+    ],
+    "lab09": [
+        slow("executes", {'self.data.get(request.key, "")': 'self.data.get("seat", "")'}),
+        slow("answers_retry", {"request.seq > seq:": "request.seq > seq or request.value != 'Ada':"}),
+        slow("ignores_superseded", {"request.seq > seq:": "request.seq > seq or request.value != 'Ada':"}),
+        slow("follows", {"self.execute(forward.request)": "self.send('n2', self.execute(forward.request))"}),
+        slow("follows", {"self.send(primary, Ack(forward.view, forward.index))": "pass"}),
+        slow("commits", {"self.finish_first()\n            self.tick()": "self.finish_first()"}),
+        slow("ignores_late_copies", "any acknowledgment"),
+        slow("installs", "early ready"),
+        slow("installs", "nothing to transfer"),
+        slow("refreshes", "leftover keys"),
+        slow("ignores_old_transfer", "old Transfer"),
+        slow("ignores_old_transfer", "old Installed"),
+        slow("abandons_transfer", "endless transfer"),
+    ],
+    "lab10": [
+        quick("serves_locally", {"self.send(node, Kept(": "(node, Kept("}, "n2, n3, n4 and n5 received Keep from n1"),
+        slow("copies_writes", "last arrival wins"),
+        slow("orders_writes", {"(tag[0] + 1, op)": "(int(1000 * self.now()), op)"}),
+        quick("counts_different_nodes", "half as a quorum"),
+        quick("counts_different_nodes", "counts replies"),
+        quick("orders_concurrent_operations", "node name as tiebreaker"),
+        slow("stores_tag_with_value", "tag stored first"),
+        slow("keeps_siblings", ONE_KEY),
+        quick("keeps_siblings_across_restart", "volatile counter"),
+        slow("adds_remote_siblings", {"for key in self.storage:": "for key in sorted(self.storage)[-1:]:"}),
+        quick("joins_contexts", "client's context not stored"),
+        slow("survives_crash_in_handler", "context stored first"),
+        slow("survives_lost_message", "one sibling at a time"),
+    ],
+    "lab11": [
+        slow("gossips", "broadcast"),
+        slow("gossips", "hard-coded period"),
+        slow("spreads_news", ONLY_OWN_NEWS),
+        slow("keeps_counts", {lab11.START: f'{lab11.START}        self.storage["state"] = {{}}\n'}),
+        slow("keeps_basket", {lab11.ADD: 'self.state[f"{self.id}/{number}"] = add.item'}),
+    ],
+    "lab12": [
+        slow("votes_once", {lab12.REPLY: f"{lab12.REPLY}        self.voted_for = candidate\n"}, "already voted"),
+        slow("follows_terms", "grants stale requests", "seen term 7"),
+        slow("compares_logs", "requires both term and length", "n3 sent Vote with granted=False"),
+        slow("survives_restart", "stores in two writes", "before the crashes"),
+        slow("survives_restart", {lab12.ADOPT: "            self.term, self.voted_for = term, None\n"}, "seen term 7"),
+        slow("campaigns", "own vote not stored (free-running timer)", "voted for itself"),
+        slow("resets_timer", "refusing resets the timer", "had to refuse"),
+        slow("wins", "accepts half of the votes", "before 3 of the 4"),
+        slow("wins", "needs three votes", "as soon as 2 of the 3"),
+        slow("ignores_old_votes", {"self.see(vote.term)": "pass"}, "received a Vote for term 7"),
+        slow("ignores_stale_leader", "yields to a stale heartbeat", "sent no Heartbeat"),
+    ],
+    "lab13": [
+        slow("votes", {"keep_vote(term, None)": "keep_vote(term, self.voted_for)"}, "candidate in term 20"),
+        slow("compares_logs", {lab13.UP_TO_DATE: TERM_AND_INDEX}, "candidate in term 50"),
+        slow("survives_restart", "vote stored before term", "before the crash"),
+        slow(
+            "survives_restart", {"self.keep_vote(term, None)": "self.term, self.voted_for = term, None"}, "seen term 2"
+        ),
+        slow("campaigns", "own vote not stored (free-running timer)", "voted for itself"),
+        slow("wins", {"2 * len(self.votes) >": "2 * len(self.votes) >="}, "before 3 of the 4"),
+        slow("replicates_requests", {f"self.keep_log{APPEND}": f"self.entries = {APPEND}"}, "lost that entry"),
+        slow("commits", "half is a majority", "only 2 of the 4"),
+        slow("commits", "counts stale replies", "only 2 of the 4"),
+        slow("campaigns_after_leading", {"self.see(vote.term)": "pass"}, "sent no RequestVote"),
+        slow("waits_for_commit", {lab13.WAIT: FIRST_ADDRESS}, "address of the retry"),
+        slow("answers_reads", {"if request.value is not None:": "if request.value:"}, "value=''"),
+        slow("installs", {lab13.INSTALL: lab13.INSTALL.replace("self.keep_log", "self.entries = ")}, "value='b'"),
+        slow("installs", {"if current:": "if False:"}, "started an election"),
+    ],
+    "lab14": [
+        slow("deduplicates", {"= (request.number, result)": "= (request.number, None)"}),
+        slow("survives_even_split", "half is enough"),
+        slow("survives_restart", {'self.storage["log"] = log': 'if self.role == "leader": self.storage["log"] = log'}),
+        slow("moves", "early reply"),
+        slow("moves", {"self.propose(handoff)": "self.machine.execute(handoff)"}),
+        slow("ignores_earlier_move", "stale confirmation"),
+    ],
+}
+
+
+def cases():
+    for lab, table in MISTAKES.items():
+        marks = [pytest.mark.subprocess] if lab == "lab01" else []
+        yield from (pytest.param(lab, *case.values, marks=[*case.marks, *marks]) for case in table)
+
+
+def result_of(name, function, bug, *, diagnose=False):
+    """Run one step. The diagnosis that a check adds to a failure is optional, because it is expensive."""
+    lab, step = find_lab(name), step_named(name, function)
+    if not diagnose:
+        return step.run(parts_with(name, bug))
+    single = replace(next(ladder for ladder in lab.ladders if step in ladder.steps))
+    single.steps.append(step)
+    return climb(lab, single, parts_with(name, bug)).results[0]
+
+
+def failure_of(lab, step, bug, error=None, *, diagnose=False):
+    result = result_of(lab, step, bug, diagnose=diagnose)
+    assert result.verdict is Verdict.BROKEN
+    assert re.findall(r"(?:crashed with|(?<!should have )raised) (\w+)", result.headline) == ([error] if error else [])
+    return result
+
+
+@pytest.mark.parametrize(("lab", "step", "bug", "phrase", "error", "diagnose"), list(cases()))
+def test_a_step_rejects_the_mistake_that_it_forbids(lab, step, bug, phrase, error, diagnose):
+    assert phrase in failure_of(lab, step, bug, error, diagnose=diagnose).headline
+
+
+@pytest.mark.parametrize(
+    ("lab", "step", "edits"),
+    [
+        ("lab02", "reports_unknown_after_restart", {"= False, self.incarnation": "= False, 0"}),
+        ("lab02", "survives_restart", {STORE: f"        self.storage['latest'] = request.client\n{STORE}"}),
+        ("lab03", "keeps_newer_entry", {CONCLUSION: "raise NotYet"}),
+        ("lab04", "survives_restart", {SCORE: "hash((stable_hash(key), stable_hash(backend)))"}),
+        ("lab08", "executes", SUBCLASS_OF_REPLY),
+        # Four nodes may commit with two if they elect with three.
+        pytest.param(
+            "lab14", "survives_even_split", {"[-self.majority]": "[self.majority - 1]"}, marks=pytest.mark.slow
+        ),
+    ],
+)
+def test_a_step_accepts_an_unusual_or_half_written_solution(lab, step, edits):
+    assert result_of(lab, step, edits).verdict is Verdict.HOLDS
+
+
+@pytest.mark.slow
+@pytest.mark.subprocess
+def test_a_late_echo_on_a_busy_machine_is_not_blamed_on_the_server(monkeypatch):
+    monkeypatch.setattr("ds101.labs.lab01.ladder.is_readable_within", lambda *_: False)
+    monkeypatch.setattr("ds101.labs.lab01.ladder.machine_meets_deadline", lambda _: False)
+    assert result_of("lab01", "echoes", {}).evidence is MACHINE_FAULT
+
+
+@pytest.mark.parametrize(("old", "new"), [("version + 1", "configuration.number"), ("< self.latest", "<= self.latest")])
+def test_a_step_shows_a_shard_that_never_reaches_its_owner(old, new):
+    assert "still NotMine()" in failure_of("lab08", "follows_reassignments", {old: new}).steps[-1]
+
+
+def test_a_step_shows_a_lock_that_expires():
+    expiry = """
+                self.age = getattr(self, "age", 0) + 1
+                if self.age == 10:
+                    return self.finish(number, None)"""
+    edits = {IS_LOCKED: IS_LOCKED + expiry}
+    assert "{'ada': 100, 'bo': 130}" in failure_of("lab08", "waits_for_decision", edits).steps[-1]
+
+
+def test_a_step_shows_a_write_that_is_tagged_twice():
+    edits = {"self.found.pop(op).values()": "self.found[op].values()"}
+    expected = "n4 sent Value with value='valid'. It should have had value='withdrawn'."
+    assert failure_of("lab10", "tags_once", edits).headline == expected
+
+
+def test_a_step_shows_siblings_that_are_stored_before_their_context():
+    save = "self.storage[key] = (siblings, seen)"
+    edits = {save: f"self.storage[key] = (siblings, self.known(key)[1]); {save}"}
+    assert failure_of("lab10", "survives_crash_in_handler", edits).headline.endswith("['oat milk'].")
+
+
+@pytest.mark.parametrize("step", ["ignores_late_copies", "keeps_order"])
+def test_a_step_fails_a_store_whose_servers_can_diverge(step):
+    class Replica(reference("lab09")[0]):
+        """The primary forgets what it has forwarded, and the backup repeats an old request as a put."""
+
+        @on(lab09.Request)
+        def serve(self, request, sender):
+            if self.view.primary == self.id and self.view.backup:
+                self.waiting = request
+                self.send(self.view.backup, lab09.Forward(self.view.number, 0, request))
+            else:
+                super().serve(request, sender)
+
+        @on(lab09.Forward)
+        def follow(self, message, sender):
+            request = message.request
+            self.copies = getattr(self, "copies", 0) + 1
+            self.execute(lab09.Request("copy", self.copies, "put", request.key, self.execute(request).value))
+            self.send(sender, lab09.Ack(message.view, 0))
+
+        @on(lab09.Ack)
+        def commit(self, message, sender):
+            super().serve(self.waiting, "n2")
+
+    assert step_named("lab09", "commits").run({"Replica": Replica}).verdict is Verdict.HOLDS
+    assert step_named("lab09", step).run({"Replica": Replica}).headline.startswith("n4 sent Reply with value=")
+
+
+RESENDING = """
+from ds101 import Timer, on
+
+class Resend(Timer):
+    index: int
+
+def send_twice(node, to, message):
+    node.send(to, message)
+    if type(message).__name__ in ("RequestVote", "Vote", "AppendReply", "Acquire"):
+        node.copies = [*getattr(node, "copies", []), (to, message)]
+        node.set_timer(Resend(len(node.copies) - 1), after=node.DELAY)
+
+def broadcast_twice(node, message):
+    for peer in node.peers:
+        send_twice(node, peer, message)
+
+class {part}({part}):
+    DELAY = {delay}
+
+    @on(Resend)
+    def resend(self, timer):
+        self.send(*self.copies[timer.index])
+"""
+
+
+def failures(name, part, source):
+    lab = find_lab(name)
+    parts = lab.parts_among(parts_of(name, source, "resending"))
+    ladder = next(ladder for ladder in lab.ladders if ladder.part == part)
+    results = [step.run(parts) for step in ladder.steps]
+    return [result.headline for result in results if result.verdict is not Verdict.HOLDS]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "part", "delay"),
+    [
+        ("lab06", "Holder", 0.5),
+        ("lab12", "Voter", 0.2),
+        ("lab12", "Candidate", 0.2),
+        ("lab13", "Follower", 0.02),
+        ("lab13", "Leader", 0.2),
+    ],
+)
+def test_a_solution_that_resends_its_messages_passes_every_step(name, part, delay):
+    source, _, _ = reference_source(name).rpartition("\ncheck(")  # The experiment follows the last check.
+    source = source.replace("self.send(", "send_twice(self, ")
+    source = source.replace("self.broadcast(", "broadcast_twice(self, ")
+    assert failures(name, part, source + RESENDING.format(part=part, delay=delay)) == []
+
+
+def test_a_repeated_request_does_not_count_as_a_new_election():
+    source = reference_source("lab12").replace("self.keep(self.term + 1,", "self.keep(3,")
+    assert "only repeated its RequestVote for term 3" in failures("lab12", "Candidate", source)[0]
