@@ -2,7 +2,9 @@
 
 Usage: python -m benchmarks.cards [steps | graded] [--lab LAB] [--seed SEED] [--show]
 
-Mutants flatter the card, so learners' designs are counted separately. `docs/debugging.md` describes the method.
+Mutants flatter the card, so learners' designs are counted separately. `docs/performance.md` has the results.
+For steps, the sample has six listed and six generated mutants per lab, without those that pass every step, raise an
+exception or fail outside a simulation. For graded cards, it has one bug per lab from `benchmarks.leads.second_set`.
 """
 
 from __future__ import annotations

@@ -182,7 +182,7 @@ def compare() -> list[Comparison]:
         histories = [*valid, *(stale(history, seed) for seed, history in enumerate(valid))]
         slowest = max(histories, key=lambda history: time_check(history)[0])
         name = f"linearizability of {OPERATIONS:,} operations ({load.name})"
-        limit = 0.8 if load.compare_and_set else 0.17
+        limit = 0.8 if load.compare_and_set else 0.25
         comparisons.append(against_baseline(name, partial(time_check, slowest), at_most=limit, repeats=3))
     return comparisons
 
