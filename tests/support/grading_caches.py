@@ -14,16 +14,21 @@ import jsonschema
 import nbgrader.api
 from nbgrader.dbutil import ALEMBIC_DIR
 from nbgrader.nbgraderformat import common
-from sqlalchemy import Engine, event, make_url
+from sqlalchemy import Engine, MetaData, event, inspect, make_url
 from sqlalchemy.util import LRUCache
 
-from autograder.grading.assignments import source
+from autograder.course_folder import built_in_labs
+from autograder.grading.assignments import bundle_leaks, source
 
 
 def install_caches(lab):
     """Install all caches. `lab` is the lab that most courses contain."""
     _share_compiled_statements()
+    _list_tables_once()
     _reuse_released_form(lab)
+    _reuse_registration(lab)
+    _reuse_parsed_labs()
+    bundle_leaks._lines = cache(bundle_leaks._lines)
     common.jsonschema = SimpleNamespace(validate=_validate)
     nbgrader.api.get_alembic_version = _schema_version
 
@@ -47,6 +52,17 @@ def _share_compiled_statements():
     """Compile each statement once, although nbgrader creates an engine whenever it opens a gradebook."""
     statements = SharedStatements()
     event.listen(Engine, "engine_connect", lambda connection: connection.execution_options(compiled_cache=statements))
+
+
+def _list_tables_once():
+    """Find the missing tables with one query. Opening a gradebook would otherwise make a query for each table."""
+    create_all = MetaData.create_all
+
+    def create_missing(metadata, bind, *arguments, **options):
+        if not metadata.tables.keys() <= set(inspect(bind).get_table_names()):
+            create_all(metadata, bind, *arguments, **options)
+
+    MetaData.create_all = create_missing
 
 
 def _reuse_released_form(common_lab):
@@ -76,6 +92,35 @@ def _reuse_released_form(common_lab):
         return loaded
 
     source._load = load_or_copy
+
+
+def _reuse_registration(common_lab):
+    """Add the lab once to each distinct SQLite gradebook, and copy the resulting file from then on."""
+    register, gradebooks = source.Source.register, {}
+
+    def register_or_copy(lab, db_url):
+        database = Path(make_url(db_url).database or "")
+        if (lab.lab, lab.notebook_name) != (common_lab, common_lab) or lab.files or not database.is_file():
+            register(lab, db_url)
+        elif (key := (json.dumps(lab.notebook), _settings(lab.course), database.read_bytes())) in gradebooks:
+            database.write_bytes(gradebooks[key])
+        else:
+            register(lab, db_url)
+            gradebooks[key] = database.read_bytes()
+
+    source.Source.register = register_or_copy
+
+
+def _reuse_parsed_labs():
+    """Parse each version of a lab once, although opening a course folder compares all labs with their originals."""
+    parse, parsed = built_in_labs._essence, {}
+
+    def parse_once(path):
+        if (key := (path.name, path.read_bytes())) not in parsed:
+            parsed[key] = parse(path)
+        return parsed[key]
+
+    built_in_labs._essence = parse_once
 
 
 def _settings(course):
