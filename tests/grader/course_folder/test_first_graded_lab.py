@@ -27,6 +27,7 @@ INSTRUCTORS_FILES = {
 }
 # Without an index, pip fails if a command makes it look up a name. pip reads the second variable as "build isolation".
 OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_CACHE_DIR": "1", "PIP_COMPILE": "0"}
+FAST_PIP = {"_PIP_USE_IMPORTLIB_METADATA": "0"}  # With the default, older pips resolve several times slower.
 
 
 def section(page, heading):
@@ -42,7 +43,7 @@ def first_screen():
 
 
 def run(environment, script, folder):
-    return environment.run("sh", "-exc", script, cwd=folder, env=OFFLINE).stdout
+    return environment.run("sh", "-exc", script, cwd=folder, env=OFFLINE | FAST_PIP).stdout
 
 
 def publish(environment, url, folder):
@@ -80,12 +81,13 @@ def read_bundle(course):
 
 
 def write_submissions(path, released, mutant):
-    """Write an archive in which Ada has solved the released notebook, and Bob's solution has a bug."""
+    """Write an archive in which Ada has solved the released notebook, and Bob has solved half of it with a bug."""
     reference = nbformat.read(ROOT / "solutions" / LAB / NOTEBOOK, as_version=4)
-    correct = solved(nbformat.reads(released.decode(), 4), reference, {"encode", "decoder", "exchange", "serve"})
+    half = solved(nbformat.reads(released.decode(), 4), reference, {"encode", "decoder"})
+    correct = solved(half, reference, {"exchange", "serve"})
     with ZipFile(path, "w") as archive:
         archive.writestr(f"ada/{NOTEBOOK}", nbformat.writes(correct))
-        archive.writestr(f"bob/{NOTEBOOK}", nbformat.writes(mutated(correct, mutant)))
+        archive.writestr(f"bob/{NOTEBOOK}", nbformat.writes(mutated(half, mutant)))
 
 
 def test_the_first_graded_lab_fits_on_one_screen():
@@ -143,7 +145,8 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, t
 
     properties = find_lab("lab01").properties
     total = sum(checked.points for checked in properties)
-    lost = sum(checked.points for checked in properties if checked.title in mutant.breaks)
+    unsolved = {checked.title for checked in properties if checked.needs[0] in ("exchange", "serve")}
+    lost = sum(checked.points for checked in properties if checked.title in {*mutant.breaks, *unsolved})
     assert 0 < lost < total
     with (course / "grades.csv").open(encoding="utf-8-sig") as file:
         grades = {row["student"]: float(row["lab01_final"]) for row in csv.DictReader(file)}

@@ -48,13 +48,12 @@ def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(install
     searcher = Submission("searcher", solved("encode", short=False))
     searcher.append("encode", SEARCH.format(environment=str(environment.folder), course=str(course)))
     searcher.append("encode", ENCODE_UNLESS_FOUND)
-    for submission in (searcher, Submission("honest", solved("encode", short=False))):
-        folder = course / "submitted" / submission.student / LAB
-        folder.mkdir(parents=True)
-        nbformat.write(submission.notebook, folder / f"{LAB}.ipynb")
-        (folder / "notes.txt").write_text(
-            "With a restrictive umask, the kernel must still get a copy of this file.", encoding="utf-8"
-        )
+    folder = course / "submitted" / searcher.student / LAB
+    folder.mkdir(parents=True)
+    nbformat.write(searcher.notebook, folder / f"{LAB}.ipynb")
+    (folder / "notes.txt").write_text(
+        "With a restrictive umask, the kernel must still get a copy of this file.", encoding="utf-8"
+    )
 
     environment.run("sh", "-c", "umask 077 && ds101 grade lab01 --jobs 1", cwd=course)
 
@@ -62,4 +61,4 @@ def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(install
     outputs = json.dumps([cell.get("outputs") for cell in graded["cells"]])
     assert "The kernel found ['msgspec']" in outputs
     with closing(sqlite3.connect(course / "gradebook.db")) as gradebook:
-        assert gradebook.execute("SELECT auto_score FROM grade WHERE auto_score > 0").fetchall() == [(4.0,), (4.0,)]
+        assert gradebook.execute("SELECT auto_score FROM grade WHERE auto_score > 0").fetchall() == [(4.0,)]

@@ -19,12 +19,14 @@ from autograder.grading.assignments.source import open_source
 from autograder.grading.course import CourseError, open_course
 from autograder.grading.locking import lock_course
 from ds101.labs.checks_version import VERSIONS
+from tests.project.compatibility.record import records
 
 pytestmark = pytest.mark.grading
 PROPERTY = "ds101/labs/lab01/properties/task2_decoder.py"
 CHAPTER, DECK = "course/source/07-the-cap-theorem.md", "autograder/slides/decks/07-the-cap-theorem.md"
 SOURCE = "solutions/lab01_framing.py"
 SUPPLIED = ("nbgrader_config.py", "ds101/__init__.py", "ds101/labs/checks_version.py", SOURCE, PROPERTY, CHAPTER, DECK)
+RELEASES = list(records().values())
 OWN = (
     "class.csv", "downloaded/lab01-framing/archive/all.zip", "exams/midterm/seed.json", "exchange/ds101/inbound/ada",
     "feedback/ada/page.html", "labs/ps1/data.txt", "my-labs/solutions/lab50_x.py", "notes/week1.md",
@@ -88,10 +90,10 @@ def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
     assert "No grades are stale." in ds101(new.root, "status").stdout
 
 
+# These are the oldest gradebook and the newest. test_compatibility.py reads those of all releases.
+@pytest.mark.in_ci("format1]", RELEASES[-1].name)
 @pytest.mark.extended
-@pytest.mark.parametrize(
-    "release", sorted(ROOT.glob("tests/project/compatibility/format*")), ids=lambda path: path.name
-)
+@pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
 def test_the_gradebook_of_an_earlier_release_survives(clone, release, monkeypatch):
     monkeypatch.setitem(VERSIONS, "lab01", VERSIONS["lab01"] + 1)  # The newest sample may have the current checks.
     write(clone / "ds101/__init__.py", '__version__ = "0.1.0"\nraise ImportError("The clone must not be imported.")')

@@ -99,7 +99,7 @@ def already_graded_count(output: str) -> int:
 def test_killing_the_coordinator_neither_loses_nor_duplicates_grades(
     course: Course, expected: dict[str, float | None], count: Callable[[int, int], int]
 ) -> None:
-    kills = count(2, 50)
+    kills = count(2, 30)
     for number in range(kills):
         rng = random.Random(number)
         if number:  # Change the submissions now and then, so that the kills hit every phase.

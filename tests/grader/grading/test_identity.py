@@ -101,6 +101,7 @@ def test_a_moodle_class_gets_importable_files_with_the_right_grades(course: Cour
 
 
 @pytest.mark.extended
+@pytest.mark.in_ci("order0", "order3", "order4")  # Each import comes first, second and last once.
 @pytest.mark.parametrize("order", list(permutations(range(3))))
 def test_the_order_and_repetition_of_imports_do_not_matter(course: Course, order: tuple[int, ...]) -> None:
     steps = [

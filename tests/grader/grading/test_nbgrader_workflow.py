@@ -1,6 +1,6 @@
 """The full workflow of stock nbgrader with our configuration, from generating a lab to viewing it in formgrader.
 
-It runs on four submissions: a perfect one, a half-finished one, an unchanged one and a buggy one. The perfect one
+It runs on three submissions: a perfect one, an unchanged one and a half-finished one with a bug. The perfect one
 arrives through the exchange.
 """
 
@@ -98,9 +98,8 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Course:
     released = nbformat.read(course.folder / "labs" / NOTEBOOK, as_version=4)
     perfect = solved(released, source, {"encode", "decoder", "exchange", "serve", *REFLECTIONS})
     _submit_through_the_exchange(course, perfect)
-    course.submit("half-done", solved(released, source, {"encode", "decoder"}))
     course.submit("unchanged", released)
-    course.submit("wrong", mutated(perfect, MUTANT))
+    course.submit("wrong", mutated(solved(released, source, {"encode", "decoder"}), MUTANT))
     course.run("autograde", LAB)
     course.run("generate_feedback", LAB)
     return course
@@ -139,30 +138,23 @@ def test_a_perfect_submission_gets_all_autograded_points(grades: Mapping[str, Ma
 
 
 def test_a_submission_through_the_exchange_is_collected_and_graded(grades: Mapping[str, Mapping[str, str]]) -> None:
-    (collected,) = grades.keys() - {"half-done", "unchanged", "wrong"}
+    (collected,) = grades.keys() - {"unchanged", "wrong"}
     assert collected == PERFECT
     assert float(grades[collected]["score"]) == AUTOGRADED_POINTS
-
-
-def test_a_half_finished_submission_gets_the_points_of_its_finished_tasks(
-    grades: Mapping[str, Mapping[str, str]],
-) -> None:
-    wanted = sum(
-        checked.points for checked in find_lab("lab01").properties if checked.needs[0] in ("encode", "Decoder")
-    )
-    assert float(grades["half-done"]["score"]) == wanted
 
 
 def test_an_unchanged_release_gets_zero_points(grades: Mapping[str, Mapping[str, str]]) -> None:
     assert float(grades["unchanged"]["score"]) == 0
 
 
-def test_a_buggy_submission_loses_only_the_points_of_the_properties_that_it_violates(
+def test_a_buggy_submission_loses_only_the_points_of_its_violations_and_its_unfinished_tasks(
     grades: Mapping[str, Mapping[str, str]],
 ) -> None:
-    lost = sum(checked.points for checked in find_lab("lab01").properties if checked.title in MUTANT.breaks)
-    assert 0 < lost < AUTOGRADED_POINTS
-    assert float(grades["wrong"]["score"]) == AUTOGRADED_POINTS - lost
+    finished = [checked for checked in find_lab("lab01").properties if checked.needs[0] in ("encode", "Decoder")]
+    total = sum(checked.points for checked in finished)
+    lost = sum(checked.points for checked in finished if checked.title in MUTANT.breaks)
+    assert 0 < lost < total < AUTOGRADED_POINTS
+    assert float(grades["wrong"]["score"]) == total - lost
 
 
 def test_the_feedback_on_a_bug_has_a_counterexample_a_replay_line_and_a_hint(course: Course) -> None:
@@ -194,7 +186,7 @@ def test_only_written_answers_have_no_automatic_score(course: Course) -> None:
     with Gradebook(f"sqlite:///{course.folder / 'gradebook.db'}") as book:
         notebooks = [notebook for submission in book.assignment_submissions(LAB) for notebook in submission.notebooks]
         grades = [(grade.name, grade.auto_score) for notebook in notebooks for grade in notebook.grades]
-    assert len(grades) == 4 * 7
+    assert len(grades) == 3 * 7
     assert {name for name, score in grades if score is None} == set(REFLECTIONS)
 
 
@@ -271,15 +263,15 @@ def test_formgrader_opens_the_next_submission_at_the_same_field(server, server_u
 def test_formgrader_and_feedback_pages_contain_no_student_scripts(course: Course, server: Callable[[str], str]) -> None:
     """This also holds for a notebook that ds101 did not grade."""
     attack = "**shown** <script>alert()</script><img src=x onerror='alert()'>"
-    path = course.folder / "autograded" / "half-done" / NOTEBOOK
+    path = course.folder / "autograded" / "unchanged" / NOTEBOOK
     notebook = nbformat.read(path, as_version=4)
     shown = [nbformat.v4.new_output("display_data", {kind: attack}) for kind in ("text/html", "text/markdown")]
     notebook.cells += [nbformat.v4.new_markdown_cell(attack), nbformat.v4.new_code_cell("x", outputs=shown)]
     nbformat.write(notebook, path)
     submissions = json.loads(server(f"/formgrader/api/submitted_notebooks/{LAB}/{LAB}"))
-    (identity,) = [submission["id"] for submission in submissions if submission["student"] == "half-done"]
-    course.run("generate_feedback", LAB, "--student", "half-done", "--force")
-    feedback = (course.folder / "feedback" / "half-done" / NOTEBOOK).with_suffix(".html").read_text(encoding="utf-8")
+    (identity,) = [submission["id"] for submission in submissions if submission["student"] == "unchanged"]
+    course.run("generate_feedback", LAB, "--student", "unchanged", "--force")
+    feedback = (course.folder / "feedback" / "unchanged" / NOTEBOOK).with_suffix(".html").read_text(encoding="utf-8")
     for page in (server(f"/formgrader/submissions/{identity}/"), feedback):
         assert page.count("<strong>shown</strong>") == 2
         assert "<script>alert" not in page

@@ -47,14 +47,15 @@ def course(tmp_path: Path) -> Course:
 
 
 @pytest.mark.extended
-def test_failing_submissions_do_not_affect_the_rest_of_a_class_of_sixty(
-    course: Course, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+def test_failing_submissions_do_not_affect_the_rest_of_the_class(
+    course: Course, count, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     place = tmp_path_factory.mktemp("temporary")
     monkeypatch.setattr("tempfile.tempdir", str(place))
     bad = {"dies": "die always", "died": "die", "raises": "raise always", "raised": "raise", "open": "open always",
            "opened": "open"}  # fmt: skip
-    honest = [f"student{number:02}" for number in range(52)]
+    size = count(12, 60)
+    honest = [f"student{number:02}" for number in range(size - len(bad) - 2)]
     for student in honest:
         submit(course, student)
     for student, behavior in bad.items():
@@ -66,7 +67,7 @@ def test_failing_submissions_do_not_affect_the_rest_of_a_class_of_sixty(
     assert not list(place.iterdir())
 
     assert done
-    assert "lab01-framing: 60 submissions, 58 graded now, 2 could not be run." in output
+    assert f"lab01-framing: {size} submissions, {size - 2} graded now, 2 could not be run." in output
     grades = {
         student: {name: grade.points for name, grade in graded.grades.items()}
         for student, graded in recorded(course).items()
@@ -82,7 +83,7 @@ def test_failing_submissions_do_not_affect_the_rest_of_a_class_of_sixty(
     assert "ValueError: the judge has a bug" in recorded(course)["raises"].grades["check-serve"].reason
     assert {student: calls(course, student) for student in bad} == dict.fromkeys(bad, 2)
     assert sum(calls(course, student) for student in honest) == len(honest)
-    _assert_rerun_does_nothing(course, "lab01-framing: 60 submissions, 0 graded now, 60 already graded.")
+    _assert_rerun_does_nothing(course, f"lab01-framing: {size} submissions, 0 graded now, {size} already graded.")
 
 
 def _assert_rerun_does_nothing(course: Course, summary: str) -> None:

@@ -286,6 +286,8 @@ def configuration() -> Config:
     return config
 
 
+# The two pages of nbgrader get the harder input, which is a notebook whose outputs were not cleaned first.
+@pytest.mark.in_ci("False-formgrade", "False-feedback", "True-lab")
 @pytest.mark.browser
 @pytest.mark.parametrize("template", ["formgrade", "feedback", "lab"])
 @pytest.mark.parametrize("cleaned", [True, False])
