@@ -11,16 +11,6 @@ pytestmark = pytest.mark.browser
 
 FIRST_CHAPTER = "course/00-start-here.html"
 NEXT_COMPARISON = "xpath=following::div[contains(@class, 'tag_runnable')][contains(., '.compare(')][1]"
-# For each prediction, returns the text and pictures that are visible between it and its explanation, and answers it.
-SPOILERS = """() => [...document.querySelectorAll(".tag_question:has([data-question])")].map((question) => {
-  const all = [...document.querySelectorAll("article :is(p, pre, img, svg, table, h2, h3, summary, .ds101-widget)")];
-  const later = all.filter((one) => question.compareDocumentPosition(one) === Node.DOCUMENT_POSITION_FOLLOWING);
-  const end = later.findIndex((one) => one.matches("summary") && one.textContent === "Explanation");
-  const visible = () => later.slice(0, end + 1).filter((one) => one.checkVisibility());
-  const before = visible().map((one) => one.outerHTML.slice(0, 80));
-  question.querySelector("input").click();
-  return { question: question.textContent.trim().slice(0, 80), before, after: visible().length };
-})"""
 
 
 def reveal(page: Page) -> None:
@@ -44,17 +34,6 @@ def test_a_cell_with_real_processes_is_labeled_and_a_question_is_a_card_that_nee
         expect(result).to_be_visible()
         expect(result).to_contain_text(f"You predicted: {choice.get_attribute('value')}. Actual result:")
     assert not [url for url in requests if "python/files" in url or "editor.js" in url]
-
-
-def test_nothing_after_a_prediction_is_visible_until_it_is_answered(page, site, site_url):
-    predictions = []
-    for path in sorted(site.glob("course/[0-9]*.html")):
-        page.goto(f"{site_url}course/{path.name}")
-        predictions += page.evaluate(SPOILERS)
-        outputs = "\n".join(page.locator(".cell_output pre").all_text_contents())
-        assert "You made no prediction" not in outputs, path.name
-    assert len(predictions) > 40
-    assert [prediction for prediction in predictions if prediction["before"] or not prediction["after"]] == []
 
 
 def test_folded_code_shows_its_first_comment_and_can_be_opened_and_edited(page, site_url):

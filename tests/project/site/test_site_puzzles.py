@@ -141,32 +141,34 @@ def test_a_fix_is_attacked_can_be_stopped_and_survives_a_reload(page, site_url):
     expect(level_link(page, "double_charge")).to_contain_text("fixed")
 
 
-@pytest.mark.parametrize(("width", "height"), [(390, 664), (1366, 640)])
-def test_every_level_stays_on_the_first_screen_and_no_moves_overlap(page, site_url, graph_of, width, height):
+# CI checks a sparse board and a board of each large protocol.
+@pytest.mark.in_ci("double_charge-phone", "paxos-phone", "figure8", "kafka_279-laptop")
+@pytest.mark.parametrize(("width", "height"), [(390, 664), (1366, 640)], ids=["phone", "laptop"])
+@pytest.mark.parametrize("name", LEVELS)
+def test_every_level_stays_on_the_first_screen_and_no_moves_overlap(page, site_url, graph_of, name, width, height):
     page.set_viewport_size({"width": width, "height": height})
     page.emulate_media(reduced_motion="reduce")
     page.route(PYTHON_FILES, lambda route: route.abort())
     page.goto(site_url + "puzzles.html")
-    for name in LEVELS:
-        page.evaluate("scrollTo(0, 0)")
-        board = open_level(page, name)
-        board.locator(".fitted").wait_for()
-        for moves in ([], moves_to_most_crowded(graph_of(name))):
-            play(board, moves)
-            assert layout_problems(board.locator(".stage")) == [], name
-            for part in (".stage", ".banner", ".tools"):
-                expect(board.locator(part)).to_be_in_viewport(ratio=0.99)
-        assert page.evaluate("document.documentElement.scrollWidth") == width, name
+    board = open_level(page, name)
+    board.locator(".fitted").wait_for()
+    for moves in ([], moves_to_most_crowded(graph_of(name))):
+        play(board, moves)
+        assert layout_problems(board.locator(".stage")) == []
+        for part in (".stage", ".banner", ".tools"):
+            expect(board.locator(part)).to_be_in_viewport(ratio=0.99)
+    assert page.evaluate("document.documentElement.scrollWidth") == width
 
 
-def test_every_level_is_won_through_its_hints_without_python(page, site_url, count):
+@pytest.mark.in_ci("kafka_279")  # This is the last level. Other tests win the first one.
+@pytest.mark.parametrize("name", LEVELS)
+def test_every_level_is_won_through_its_hints_without_python(page, site_url, name):
     page.route(PYTHON_FILES, lambda route: route.abort())
     page.goto(site_url + "puzzles.html")
-    for name in LEVELS[-count(2, len(LEVELS)) :]:
-        board = open_level(page, name)
-        win(board)
-        expect(board.locator(".verdict")).to_contain_text("which is par")
-        expect(level_link(page, name)).to_contain_text("broken")
+    board = open_level(page, name)
+    win(board)
+    expect(board.locator(".verdict")).to_contain_text("which is par")
+    expect(level_link(page, name)).to_contain_text("broken")
 
 
 def test_a_level_that_could_not_be_downloaded_can_be_tried_again(page, site_url):

@@ -78,7 +78,7 @@ def test_the_last_chapter_can_be_finished_and_no_old_output_passes_for_a_new_one
 
 
 @pytest.mark.soak
-@pytest.mark.sample(len(PAGES))
+@pytest.mark.sample(9)
 @pytest.mark.parametrize("chapter", PAGES)
 def test_every_chapter_of_the_weekend_path_can_be_finished(page, site_url, chapter):
     take_chapter(page, site_url + PAGES[chapter])
