@@ -4,12 +4,15 @@
 """
 
 import json
+from hashlib import sha256
 
 import pytest
+from lab_digests import plain
 from paths import ROOT
 
 from autograder.mutants import reference
 from ds101.labs import judge
+from ds101.labs.replays import former_stages
 from ds101.labs.replays.line import ReplayLine
 from ds101.labs.specification import find_lab
 
@@ -22,6 +25,18 @@ def test_each_property_recognizes_its_former_stages(lab):
         for title in recorded["properties"]:
             line = f"{title} {name}: day {recorded['trial']}"
             assert str(ReplayLine.parse(find_lab(lab).property(title), line)) == line
+
+
+def test_the_former_stages_keep_their_settings():
+    # A replay line does not record these settings, so a change would silently alter its run.
+    recorded = [
+        [lab, name, settings]
+        for lab, stages in former_stages.FORMER_STAGES.items()
+        for former in stages.values()
+        for name, settings in former.items()
+        if name in FORMER_STAGES.get(lab, {})
+    ]
+    assert sha256(json.dumps(sorted(plain(recorded), key=json.dumps)).encode()).hexdigest()[:16] == "115b13c4b605fcd7"
 
 
 @pytest.mark.extended

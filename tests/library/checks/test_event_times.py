@@ -52,6 +52,14 @@ def test_times_that_reverse_two_operations_are_an_error(judge: Judge, write: Any
             read(text)
 
 
+def test_times_with_different_utc_offsets_are_compared_as_instants(judge: Judge) -> None:
+    write = call(0, "write", 1, "2024-01-01T12:00:00+02:00", "2024-01-01T12:00:01+02:00")
+    read = call(1, "read", 1, "2024-01-01T10:00:05Z", "2024-01-01T05:00:06-05:00")
+    assert judge(text_of(write + read)).verdict is Verdict.HOLDS
+    with pytest.raises(Mistake, match="Line 3: The times contradict"):
+        judge(text_of(read + write))
+
+
 def test_the_times_of_a_logger_and_of_transactions_are_compared_too(judge: Judge) -> None:
     log = "2024-01-01 10:00:05,120 INFO - 0 :invoke :write 1\n2024-01-01 10:00:01,000 INFO - 0 :ok :write 1\n"
     with pytest.raises(Mistake, match="Line 2: The times contradict"):

@@ -42,6 +42,13 @@ def test_every_property_can_be_selected_by_its_title_and_by_its_display_name(nam
         assert checked_properties(name, lab.parts, prop.display_name) == (prop,)
 
 
+@pytest.mark.parametrize("name", labs())
+def test_a_liveness_property_is_not_called_a_safety_property(name):
+    assert [
+        prop.title for prop in find_lab(name).properties if prop.is_liveness and "safety" in prop.display_name
+    ] == []
+
+
 @pytest.mark.parametrize("only", [TITLE, NAME])
 def test_a_report_shows_display_names_and_keeps_keys_in_its_findings_and_replay_line(buggy_server, only):
     report = judge("lab02", buggy_server, only=only, worlds=SIMULATION)
