@@ -290,6 +290,8 @@ def test_a_saved_counterexample_is_still_read_and_selected(path: Path, tmp_path,
     assert SavedCounterexamples(lab, tmp_path).to_retry(lab.properties) == [Saved(**entry)]
 
 
+# test_stage_replay_lines.py replays the script of lab14's adversary without a whole check.
+@pytest.mark.in_ci("lab01", "lab02", "lab06", "lab09")
 @pytest.mark.cluster
 @for_each_saved_counterexample()
 def test_a_saved_counterexample_is_still_tried_first_and_replayed_as_last(path: Path, tmp_path, monkeypatch):

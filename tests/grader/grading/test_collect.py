@@ -202,6 +202,7 @@ def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course
     assert column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"] == "2"
 
 
+@pytest.mark.in_ci("feedback", "export-]")  # One command names a lab, and the other covers all labs.
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("command", "lab"), [("grade", LAB), ("feedback", "lab01"), ("export", "lab01"), ("export", "")]

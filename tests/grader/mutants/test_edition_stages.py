@@ -37,6 +37,7 @@ def test_a_known_bug_is_caught_with_nine_of_ten_seeds_including_the_first(lab, l
     assert len(missed) <= 1
 
 
+@pytest.mark.in_ci("lab02", "lab09", "lab12")  # These have clients, replicas, and a node among test peers.
 @pytest.mark.parametrize("lab", LABS)
 def test_an_alternative_design_passes_the_new_stages(lab):
     name = "alternative 1"

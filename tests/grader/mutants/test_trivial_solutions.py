@@ -37,8 +37,8 @@ def with_tier(solution: TrivialSolution):
     return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
 
 
-@pytest.mark.in_ci("lab02", "lab05", "lab11", "lab12")
-@pytest.mark.in_make_test("lab05", "lab11")
+@pytest.mark.in_ci("lab02", "lab05")  # The next test covers the labs with replicas.
+@pytest.mark.in_make_test("lab05")
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("solution", [with_tier(solution) for solution in OTHERS])
 def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
@@ -46,7 +46,7 @@ def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
     assert report.points == 0, report.text()
 
 
-@pytest.mark.sample(1)
+@pytest.mark.in_ci("replicates nothing", "lab10")  # The same evidence is missing for both solutions.
 @pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize("name", WITHOUT_REPLICATION)
 @pytest.mark.parametrize("lab", REPLICATED_LABS)
