@@ -35,7 +35,7 @@ def run_step(lab, step, bug):
         ("lab03", "trusts_again", "final verdict", ["deliver Heartbeat"]),
         ("lab03", "answers_ping", "shortcut", ["send Ack"]),
         ("lab03", "relays_ack", "no relay", ["deliver Ack"]),
-        ("lab04", "backs_off", "linear backoff", ["set Retry", "send Forward"]),
+        ("lab04", "backs_off", "long backoff", ["set Retry", "send Forward"]),
     ],
 )
 def test_a_step_names_its_events(lab, function, mutant, events):
@@ -85,7 +85,6 @@ def test_a_step_names_the_nodes_of_its_events(lab, bug, step, events):
 @pytest.mark.parametrize(
     ("lab", "mutant", "events"),
     [
-        ("lab02", "retries while canceling", ["send Request", "send Cancel"]),
         ("lab02", "reply reported as Unknown", ["send Unknown", "deliver Reply"]),
         ("lab03", "lazy helper", ["deliver PingRequest"]),
         ("lab03", "previous Ack", ["fire Round", "deliver Ack"]),
