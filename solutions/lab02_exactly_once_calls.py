@@ -295,7 +295,9 @@ from ds101.labs.lab02 import (
 # - Execute each operation at most once. Sequence numbers are positive and increase, but the first one that you see from
 #   a client need not be 1, and you may never see some of them.
 # - Answer every `Request` and `Cancel` promptly (within 0.2 seconds), including duplicates, unless you have already
-#   *received* a higher number from that client. An answer carries the number of the message that it answers.
+#   *received* a higher number from that client. The answer carries the number of the message that it answers.
+# - You may ignore a message with a lower number, or resend the client's latest answer. Every answer must be true of the
+#   operation that its own number names.
 # - Make every answer final, so that a duplicate gets the same answer. After a `Reply`, the charge survives any crash.
 #   After `Cancelled`, the operation is never executed.
 # - Answer `Read` for any card. A card that you have never seen has 0 charges.
@@ -413,9 +415,9 @@ check("lab02", Server, seed=seed, size=size)
 #
 # - Keep retrying the `Request` during the first half of that time, and retry at least once more in the second half. The
 #   intervals are up to you. If there are no faults during the second half, the outcome must be `Done`.
-# - After that, send `Cancel` instead, once or repeatedly. Leave enough time for the answer to arrive if there are no
-#   faults, which means at least 0.01 seconds. A client that never reports `Failed` earns no points for the property
-#   *failure implies no effect*.
+# - After that, send `Cancel`, once or repeatedly. Leave enough time for the answer to arrive if there are no faults,
+#   which means at least 0.01 seconds. A client that never reports `Failed` earns no points for the property
+#   *failure implies no effect*. It saves messages to stop retrying the `Request` at this point, but that is not graded.
 # - Report `Done` or `Failed` when, and only when, you have received the corresponding answer for the current operation.
 #   Answers to earlier operations may still arrive.
 # - If the deadline comes without an answer, report `Unknown`. You may do so a little early, provided that you have

@@ -93,11 +93,6 @@ TARGETED = [
         TIMELY,
     ),
     mutant("no Cancel: the client retries until the deadline", {"self.gives_up = True": "pass"}, FAILURE),
-    mutant(
-        "retries while canceling: both messages are sent",
-        {f"        else:\n            {SEND_REQUEST}": f"        {SEND_REQUEST}"},
-        FAILURE,
-    ),
     # The server without storage
     again("constant incarnation number", VOLATILE_AT_MOST_ONCE),
     mutant(
@@ -124,10 +119,5 @@ TARGETED = [
         "drifting incarnation: each refusal announces a higher number",
         {REFUSE: f"self.incarnation += 1\n        {REFUSE}"},
         FENCING,
-    ),
-    mutant(
-        "unprompted answer: each refusal comes with a Cancelled for no operation",
-        {REFUSE: f"{REFUSE}\n        self.broadcast(Cancelled(0))"},
-        VOLATILE_TIMELY,
     ),
 ]

@@ -23,7 +23,7 @@ from ds101.labs.lab02.given import (
     Unknown,
 )
 from ds101.labs.lab02.harness import Inspect, Stored, inspectable
-from ds101.labs.ladders import Example, Ladder, Sent
+from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import ROUND_TRIP, Allowed, StepFailedError
 from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
@@ -195,11 +195,12 @@ def answers_retry(example: Example) -> None:
 def ignores_late_duplicate(example: Example) -> None:
     """Charge nothing for a late duplicate.
 
-    A request with a lower number than its client's latest one has been handled before, so you can ignore it.
+    A request with a lower number than its client's latest one has been handled before. You can ignore it, or resend
+    the client's latest answer unchanged.
     """
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 2, "ada"), Reply(2, "ada", 2))
-    example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1), None)
+    example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1), Reply(2, "ada", 2), None)
     example.expect(SERVER, Request("n2", 3, "ada"), Reply(3, "ada", 3))
 
 
@@ -263,7 +264,7 @@ def ignores_late_cancel(example: Example) -> None:
     example.expect(SERVER, Request("n2", 1, "ada"), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2), Cancelled(2))
     late = Cancel("n2", 1)
-    example.expect(SERVER, late, Reply(1, "ada", 1), None)
+    example.expect(SERVER, late, Reply(1, "ada", 1), Cancelled(2), None)
     with _depending_on(example, late):
         example.expect(SERVER, Request("n2", 2, "ada"), Cancelled(2))
 
@@ -375,8 +376,8 @@ def reports_unknown(example: Example) -> None:
 def reports_failed(example: Example) -> None:
     """Give up in time, and report `Failed`.
 
-    Set a `GiveUpDue` timer for about three quarters of the time. From then on, send `Cancel` instead of `Request`, and
-    report `Failed` when `Cancelled` arrives.
+    Set a `GiveUpDue` timer for about three quarters of the time. From then on, send `Cancel` at each retry, and report
+    `Failed` when `Cancelled` arrives.
     """
     _charge(example, Done("ada", 1))
     example.note("From now on, every Request is lost, but other messages arrive.")
@@ -393,13 +394,6 @@ def reports_failed(example: Example) -> None:
     example.note("A delayed duplicate of the earlier Cancelled arrives:")
     example.send(SERVER, READER, answers[-1].message)
     _expect_outcome(example, call, Unknown())
-    first_cancels: dict[int, Sent[Cancel]] = {}  # A client may repeat its Cancel thousands of times.
-    for cancel in example.sent(Cancel):
-        first_cancels.setdefault(cancel.message.number, cancel)
-    for cancel in first_cancels.values():
-        for request in example.sent(Request, since=cancel.at + ROUND_TRIP):
-            message = f"{READER} sent Request {request.message.number} again after it had given up and sent its Cancel."
-            example.require(request.message.number != cancel.message.number, message, about=[request, cancel])
 
 
 # Task 3
@@ -460,7 +454,7 @@ def executes_once(example: Example) -> None:
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1))
     example.expect(SERVER, Request("n2", 2, "ada", current), Reply(2, "ada", 2))
-    example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1), None)
+    example.expect(SERVER, Request("n2", 1, "ada", current), Reply(1, "ada", 1), Reply(2, "ada", 2), None)
     example.expect(SERVER, Request("n2", 3, "ada", current), Reply(3, "ada", 3))
     _expect_unchanged_storage(example, Request)
 
@@ -489,7 +483,7 @@ def cancels_in_memory(example: Example) -> None:
     example.expect(SERVER, Cancel("n2", 1, current), Reply(1, "ada", 1))
     example.expect(SERVER, Cancel("n2", 2, current), Cancelled(2))
     late = Cancel("n2", 1, current)
-    example.expect(SERVER, late, Reply(1, "ada", 1), None)
+    example.expect(SERVER, late, Reply(1, "ada", 1), Cancelled(2), None)
     with _depending_on(example, late):
         example.expect(SERVER, Request("n2", 2, "ada", current), Cancelled(2))
 

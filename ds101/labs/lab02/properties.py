@@ -61,7 +61,7 @@ def deduplication(run: Run) -> CheckResult:
 def responsiveness(run: Run) -> CheckResult:
     """A running server answers every Read, Request and Cancel within 0.2 seconds, including duplicates, unless it has
     received a higher number from that client. The answer carries the message's number, and it is Cancelled only if the
-    client has given up.
+    client has given up. Any further answer is true of the operation that its own number names.
     """
     return verdict(run, RuleGroup.RESPONSIVENESS)
 
@@ -165,7 +165,7 @@ def reply_matching(run: Run) -> CheckResult:
     model_check=checks.failure_is_final,
 )
 def failure_implies_no_effect(run: Run) -> CheckResult:
-    """A client that gets no reply switches from Request to Cancel in time for an answer. It reports Failed if and only
+    """A client that gets no reply sends a Cancel in time for an answer. It reports Failed if and only
     if it receives Cancelled for the operation, which then never takes effect.
     """
     return verdict(run, RuleGroup.JUSTIFIED_FAILURE, RuleGroup.FINAL_CANCELLATION, requires=RuleGroup.JUSTIFIED_FAILURE)

@@ -78,7 +78,18 @@ def server_violations(*steps: Any, volatile: bool = False) -> set[RuleGroup]:
         ),
         ([(FIRST, Reply(1, "A", 1)), (FIRST,)], RuleGroup.RESPONSIVENESS),
         ([(FIRST, Cancelled(1))], RuleGroup.RESPONSIVENESS),
-        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(2, "A", 1))], RuleGroup.RESPONSIVENESS),
+        # An answer to a late duplicate is compared with the operation that its own number names.
+        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(2, "A", 1))], None),
+        ([(Cancel("n2", 2), Cancelled(2)), (FIRST, Cancelled(2))], None),
+        ([(SECOND,), RESTART, (FIRST, Reply(2, "A", 1)), (SECOND, Reply(2, "A", 1))], None),
+        ([(Cancel("n2", 2),), RESTART, (FIRST, Cancelled(2))], None),
+        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(2, "A", 2))], RuleGroup.RESPONSIVENESS),
+        ([(SECOND, Reply(2, "A", 1)), (FIRST, Cancelled(2))], RuleGroup.RESPONSIVENESS),
+        ([(SECOND, Reply(2, "A", 1)), (FIRST, Reply(3, "A", 1))], RuleGroup.RESPONSIVENESS),
+        ([(SECOND,), RESTART, (FIRST, Cancelled(2))], RuleGroup.RESPONSIVENESS),
+        ([(SECOND,), RESTART, (FIRST, Reply(2, "B", 1))], RuleGroup.RESPONSIVENESS),
+        ([(Cancel("n2", 2),), RESTART, (FIRST, Cancelled(2)), (SECOND, Reply(2, "A", 1))], RuleGroup.RESPONSIVENESS),
+        ([(Request("n3", 2, "A"), Reply(2, "A", 1)), (FIRST, Reply(2, "A", 1))], RuleGroup.RESPONSIVENESS),
     ],
 )
 def test_the_server_model_blames_only_the_rule_that_was_violated(steps: list[Any], rule: RuleGroup | None) -> None:
@@ -90,6 +101,13 @@ def test_an_incarnation_accepts_only_its_own_number_which_must_increase() -> Non
     assert not server_violations(announced, addressed, RESTART, (SECOND, Refused(2, 70)), volatile=True)
     for steps in ([(FIRST, Reply(1, "A", 1))], [announced, RESTART, announced], [announced, RESTART, addressed]):
         assert server_violations(*steps, volatile=True) == {RuleGroup.FENCING}
+
+
+def test_a_late_duplicate_may_get_a_copy_of_a_refusal_but_not_a_new_one() -> None:
+    refused = (SECOND, Refused(2, 7))
+    assert not server_violations(refused, (FIRST, Refused(2, 7)), volatile=True)
+    for refusal in (Refused(2, 8), Refused(3, 7)):
+        assert server_violations(refused, (FIRST, refusal), volatile=True) == {RuleGroup.RESPONSIVENESS}
 
 
 def test_on_real_processes_a_request_may_be_executed_although_its_delivery_was_not_recorded() -> None:
@@ -126,6 +144,7 @@ CANCEL = (0.9, Cancel("n2", 1))
         ([*RETRIES, CANCEL, (0.92, Unknown())], None),
         ([*RETRIES, CANCEL, (0.91, Cancelled(1)), (0.92, Failed())], None),
         ([*RETRIES, CANCEL, (0.91, Reply(1, "A", 1)), (0.92, Done("A", 1))], None),
+        ([*RETRIES, CANCEL, (0.91, Cancelled(1)), (0.92, FIRST), (0.93, Failed())], None),
         ([*RETRIES, CANCEL], RuleGroup.TIMELY_OUTCOME),
         ([*RETRIES, CANCEL, (1.05, Unknown())], RuleGroup.TIMELY_OUTCOME),
         ([*RETRIES, CANCEL, (0.95, Unknown()), (0.96, Unknown())], RuleGroup.TIMELY_OUTCOME),

@@ -21,9 +21,8 @@ ANSWERED = Requirement(
     "old one, which number did it compare it with, and was that the same client's?",
 )
 SAME_NUMBER = Requirement(
-    "An answer goes to the sender of a message and carries that message's number.",
-    "Where do the number and the address of this answer come from? Does the saved answer belong to the message that "
-    "has just arrived?",
+    "An answer is true of the operation that its number names, and goes to that operation's client.",
+    "Where do the number and the address of this answer come from? For which client and which operation was it saved?",
 )
 SAME_CARD = Requirement(
     "A Reply names the card of the request that it answers.",
@@ -117,10 +116,6 @@ RETRIES = Requirement(
 CANCELS_IN_TIME = Requirement(
     "A client without an answer sends Cancel early enough to get an answer by the deadline.",
     "Which timer makes the client give up, and what does it send at that moment? How much time is left for the answer?",
-)
-STOPS_REQUESTING = Requirement(
-    "After its first Cancel, a client no longer retries the Request.",
-    "How does the handler of your retry timer know that the client has given up?",
 )
 
 # The client's outcomes
