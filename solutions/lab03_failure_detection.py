@@ -226,17 +226,19 @@ check("lab03", FixedDetector, seed=seed, size=size)
 #
 # The rules of Task 1 still apply, with two changes:
 #
-# - *Eventual accuracy.* After *k* false suspicions of a peer, wait for a silence of at least `TIMEOUT * 1.5**k` before
-#   you suspect it again. Every suspicion that ends with a heartbeat counts as false, even if the peer really crashed
-#   and restarted, because you cannot tell the difference. The timeout has no upper limit, so it eventually exceeds any
-#   bound on the silences.
+# - *Eventual accuracy.* After *k* false suspicions of a peer, wait for a silence of at least `TIMEOUT + k * PERIOD`
+#   before you suspect it again. Every suspicion that ends with a heartbeat counts as false, even if the peer really
+#   crashed and restarted, because you cannot tell the difference. The timeout has no upper limit, so it eventually
+#   exceeds any bound on the silences. The checks may miss a high limit, or a timeout that declines very slowly.
 # - *Bounded detection time.* Suspect a peer when its silence reaches `TIMEOUT` plus three times *that peer's* longest
 #   earlier silence, or sooner. You may again be two rounds late. The longest earlier silence is zero until the peer's
 #   first heartbeat arrives. That heartbeat ends the first silence, which began at your own start and not at time zero.
 #   After your own restart, both the longest earlier silence and *k* are zero again.
 #
-# Doubling a peer's timeout once for each false suspicion satisfies both rules. They rule out a timeout that shrinks
-# again, and therefore also a detector that estimates it from recent arrivals, such as phi accrual.
+# Doubling a peer's timeout once for each false suspicion satisfies both rules, and so does adding `PERIOD` to it, as in
+# Chandra and Toueg's detector. Doubling makes fewer mistakes before the timeout is long enough, but that is not graded.
+# The rules exclude a timeout that returns to its initial value, and therefore also a detector that estimates it from
+# recent arrivals, such as phi accrual.
 # </details>
 
 

@@ -42,8 +42,8 @@ MUTANTS = [
         "single increase: the timeout grows only once", {DOUBLE: "self.timeouts[peer] = 2 * self.TIMEOUT"}, EVENTUAL
     ),
     mutant(
-        "capped timeout: it stops growing at eight times its initial value",
-        {DOUBLE: "self.timeouts[peer] = min(2 * self.timeouts[peer], 8 * self.TIMEOUT)"},
+        "capped timeout: it stops growing at four times its initial value",
+        {DOUBLE: "self.timeouts[peer] = min(2 * self.timeouts[peer], 4 * self.TIMEOUT)"},
         EVENTUAL,
     ),
     mutant(
@@ -74,13 +74,8 @@ MUTANTS = [
         DETECTION_TIME,
     ),
     mutant(
-        "one-hour limit: the timeout stops growing at 3,600 seconds",
-        {DOUBLE: "self.timeouts[peer] = min(2 * self.timeouts[peer], 3600)"},
-        EVENTUAL,
-    ),
-    mutant(
         "fading memory: a grown timeout slowly returns to its initial value",
-        {DOUBLE: f"{DOUBLE}\n        self.timeouts[peer] -= (self.timeouts[peer] - self.TIMEOUT) / 1000"},
+        {DOUBLE: f"{DOUBLE}\n        self.timeouts[peer] -= (self.timeouts[peer] - self.TIMEOUT) / 100"},
         EVENTUAL,
     ),
     # Probes
@@ -183,22 +178,11 @@ MUTANTS = [
     mutant("inverted conclusion: an answered probe causes a suspicion", {"if not answered:": "if answered:"}, PROBING),
     # The bugs that are hardest to find, in other designs
     mutant(
-        "hundred-round limit: a timeout that is counted in rounds stops growing at 100",
-        {"self.allowed[peer] *= self.GROWTH": "self.allowed[peer] = min(self.allowed[peer] * self.GROWTH, 100)"},
-        EVENTUAL,
-        design="alternative_2",
-    ),
-    mutant(
-        "one-hour limit when polling: a detector that compares timestamps once per round waits at most 3,600 seconds",
-        {"2 * (self.now() - self.heard[peer])": "min(2 * (self.now() - self.heard[peer]), 3600)"},
-        EVENTUAL,
-        design="alternative_1",
-    ),
-    mutant(
-        "fading count: a timeout that is counted in rounds slowly returns to its initial value",
+        "reset count: a timeout that is counted in rounds returns to its initial value after a timely heartbeat",
         {
-            "self.missed[peer] = 0\n": "self.missed[peer] = 0\n"
-            "        self.allowed[peer] -= (self.allowed[peer] - self.TIMEOUT / self.PERIOD) / 1000\n"
+            "*= self.GROWTH\n            self.trust(peer)\n": "*= self.GROWTH\n            self.trust(peer)\n"
+            "        else:\n"
+            "            self.allowed[peer] = self.TIMEOUT / self.PERIOD\n"
         },
         EVENTUAL,
         design="alternative_2",
@@ -209,4 +193,9 @@ MUTANTS = [
         PROBES,
         design="alternative_2",
     ),
+]
+
+CORRECT = [
+    mutant("additive growth: each false suspicion adds TIMEOUT", {DOUBLE: "self.timeouts[peer] += self.TIMEOUT"}),
+    mutant("slowest growth: each false suspicion adds one round", {DOUBLE: "self.timeouts[peer] += self.PERIOD"}),
 ]

@@ -1,6 +1,6 @@
 """A correct solution of lab03 with a different design, on which no check may depend.
 
-The heartbeat detectors count rounds instead of seconds, and grow the timeout as slowly as they may. The prober numbers
+The heartbeat detectors count rounds instead of seconds, and grow the timeout by half each time. The prober numbers
 its probes by the clock, and sends before it concludes or merges.
 `Swim` encodes an entry as one integer, odd if suspected.
 """

@@ -176,14 +176,14 @@ def begins_with_timeout(example: Example) -> None:
 def waits_longer(example: Example) -> None:
     """Wait longer after each false suspicion.
 
-    When a `Heartbeat` arrives from a suspected peer, double that peer's timeout. Measure its next silence against the
-    new timeout.
+    When a `Heartbeat` arrives from a suspected peer, increase that peer's timeout by at least `self.PERIOD`, for
+    example by doubling it. Measure its next silence against the new timeout.
     """
     example.wait(PERIOD / 2)
     longest_silence = PERIOD
     example.crash("n2")
     for false_suspicions in range(3):
-        _expect_suspicion(example, "n2", TIMEOUT * 1.5**false_suspicions, TIMEOUT + 3 * longest_silence)
+        _expect_suspicion(example, "n2", TIMEOUT + false_suspicions * PERIOD, TIMEOUT + 3 * longest_silence)
         longest_silence = max(longest_silence, example.world.now - _last_heard(example, "n2"))
         _revive_briefly(example, "n2")
 

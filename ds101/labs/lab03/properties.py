@@ -77,7 +77,7 @@ def accuracy(run: Run) -> CheckResult:
 )
 def eventual_accuracy(run: Run) -> CheckResult:
     """The accuracy rules of Task 1 hold, and after k false suspicions of a peer, a node suspects it only after a
-    silence of TIMEOUT * 1.5**k.
+    silence of TIMEOUT + k * PERIOD.
     """
     return check_accuracy(run, adaptive=True)
 

@@ -149,11 +149,11 @@ def late_restart(random: Random) -> System:
 def growing_silences(random: Random, watched_rounds: int) -> System:
     """Silences that grow to years. Both nodes are paused for most of a long one, which takes no time to simulate.
 
-    Each silence that defeats a doubled timeout is followed by one that is slightly too short to justify a suspicion.
+    Each silence that defeats a doubled timeout is followed by a shorter one, which grows by a factor of 1.5.
     A detector that counts rounds does not notice the time for which it is paused, so the watcher keeps running for the
     first `watched_rounds` of each silence of the first kind.
     """
-    # With a shorter period, the required timeout could stay below an hour, which would hide a limit of that length.
+    # The longest period gives a limit that is stated in seconds the best chance to show.
     system = _system(random, 2, settle_rounds=12, period=max(PERIODS))
     unit = system.unit
     timeout = system.settings["TIMEOUT"]
@@ -163,7 +163,7 @@ def growing_silences(random: Random, watched_rounds: int) -> System:
     for k in range(21):
         too_long = timeout * 2.1**k + 3 * unit
         too_short = timeout * 1.5 ** (k + 1) - 1.5 * unit
-        # Once the shortest permitted timeout exceeds those rounds, watching cannot justify a suspicion.
+        # Watching takes time to simulate, so it ends once a timeout that grows by half would exceed those rounds.
         is_worth_watching = timeout * 1.5 ** (k - 1) < watched_rounds * unit
         for length, rounds in ((too_long, watched_rounds if is_worth_watching else 2), (too_short, 2)):
             fixed += begin_and_end(at, at + length, "pause", peer, number=len(fixed) + 1)

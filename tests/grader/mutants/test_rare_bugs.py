@@ -12,8 +12,7 @@ pytestmark = pytest.mark.slow
 for_each_bug = pytest.mark.parametrize(
     ("lab", "name", "stage_name"),
     [
-        ("lab03", "one-hour limit", "AdaptiveDetector, long silences"),
-        ("lab03", "hundred-round limit", "AdaptiveDetector, long silences"),
+        ("lab03", "fading memory", "AdaptiveDetector, long run"),
         ("lab06", "late refusal ends lease", "Holder, late refusals"),
         ("lab08", "early reply", "Bank, lost decisions"),
         ("lab10", "operation numbers reused", "ConsistentStore, late replies"),

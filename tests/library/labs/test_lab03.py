@@ -45,6 +45,17 @@ def test_only_a_growing_timeout_is_eventually_accurate():
     assert verdict("eventual accuracy", FixedDetector, PAUSES) is Verdict.BROKEN
 
 
+@pytest.mark.parametrize(("rounds", "expected"), [(1, Verdict.HOLDS), (0.9, Verdict.BROKEN)])
+def test_a_timeout_may_grow_by_as_little_as_one_round(rounds, expected):
+    class Additive(AdaptiveDetector):
+        def hear(self, heartbeat, peer):
+            if self.is_suspected(peer):
+                self.timeouts[peer] += rounds * self.PERIOD
+            FixedDetector.hear(self, heartbeat, peer)
+
+    assert verdict("eventual accuracy", Additive, PAUSES) is expected
+
+
 def test_a_bad_link_does_not_excuse_a_suspicion():
     assert verdict("indirect probes", Prober, BAD_LINK) is Verdict.HOLDS
     assert verdict("indirect probes", with_settings(Prober, HELPERS=0), BAD_LINK) is Verdict.BROKEN
