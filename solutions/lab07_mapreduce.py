@@ -243,14 +243,15 @@ check("lab07", part_of, seed=seed, size=size)
 # still busy, and they crash your workers while they write. They use simulations, real processes, and the model checker,
 # which verifies that your handlers are deterministic unless they draw from `self.random`. There are two properties:
 #
-# - *Atomic output.* A file is complete from the moment it appears under its final name, and its contents never change
-#   afterward. No two workers write to the same temporary file.
-# - *Task completion.* A worker executes the tasks that it receives. Unless it crashes, it sends `Done` after each one,
-#   even if it has reported that task before. One `Done` covers all copies of the task that have arrived so far. When
-#   it sends `Done`, all of the task's output files exist, including empty ones, and contain the correct pairs. Both
-#   kinds of task preserve the order of each key's values and keep duplicates, because the result of `reduce` may depend
-#   on them. A map task divides its pairs among the partitions with `part_of`. The check cannot see that call, so it
-#   verifies only that your partitions have the property from task 1.
+# - *Atomic output.* A file is complete from the moment it appears under its final name, and the values of its keys
+#   never change afterward. No two workers write to the same temporary file.
+# - *Task completion.* A worker executes the tasks that it receives, and reports them with `Done`. It may drop a task
+#   while it is busy with another, because the coordinator retries. If an idle worker keeps receiving a task, it must
+#   send `Done`, even if it has reported that task before. When it sends `Done`, the task's output files contain the
+#   correct pairs. Creating the empty files too helps with debugging, but it is not graded. Both kinds of task preserve
+#   the order of each key's values and keep duplicates, because the result of `reduce` may depend on them. A map task
+#   divides its pairs among the partitions with `part_of`. The check cannot see that call, so it verifies only that your
+#   partitions have the property from task 1.
 #
 # A map task must write every pair that `map` returns. The paper's *combiner*, which reduces the pairs before they are
 # written, is not allowed, because `reduce` need not be associative.

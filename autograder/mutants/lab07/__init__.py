@@ -19,6 +19,7 @@ ADD_NAME = "            names[draft] = file\n"
 RENAME = "        self.send(FILES, Rename(names, contents.task))\n"
 REPORT = "        self.send(COORDINATOR, Done(renamed.task))\n"
 READ = "        self.send(FILES, Read(self.inputs(task), task))\n"
+ONE_AT_A_TIME = f"        if not getattr(self, 'busy', False):\n            self.busy = True\n    {READ}"
 REDUCE = "(key, self.JOB.reduce(key, values))"
 IS_UNFINISHED = "        if done.task in self.left:\n"
 START_MAPS, ROTATE = '        self.left = self.tasks("map")\n', "            self.left.append(task)\n"
@@ -64,9 +65,6 @@ MUTANTS = [
         "no partitioning: the worker puts every pair in the first file", {CHOOSE_PARTITION: "if part == 0"}, COMPLETION
     ),
     mutant(
-        "omits empty files: they are never created", {ADD_NAME: f"            if pairs:\n    {ADD_NAME}"}, COMPLETION
-    ),
-    mutant(
         "early report: the worker does not wait for Renamed",
         {RENAME: f"{RENAME}        self.send(COORDINATOR, Done(contents.task))\n", REPORT: "        pass\n"},
         COMPLETION,
@@ -87,6 +85,11 @@ MUTANTS = [
             READ: f"        if repr(task) not in self.storage:\n    {READ}",
             REPORT: f"        self.storage[repr(renamed.task)] = True\n{REPORT}",
         },
+        COMPLETION,
+    ),
+    mutant(
+        "stays busy: a worker that drops tasks while it is busy never becomes idle again",
+        {READ: ONE_AT_A_TIME},
         COMPLETION,
     ),
     mutant(
@@ -180,5 +183,61 @@ MUTANTS = [
         STRAGGLERS,
         END_TO_END,
         alone=False,
+    ),
+]
+
+# The file server returns a request's task unchanged, so its kind can mark the request for the existing output.
+SKIPS_EXISTING_OUTPUT = {
+    READ: "        self.send(FILES, Read(self.outputs(task), Task(f'existing {task.kind}', task.number)))\n",
+    "        attempt = self.storage": """\
+        if contents.task.kind.startswith("existing"):
+            task = Task(contents.task.kind.split()[1], contents.task.number)
+            if contents.pairs:
+                self.send(COORDINATOR, Done(task))
+            else:
+                self.send(FILES, Read(self.inputs(task), task))
+            return
+        attempt = self.storage""",
+}
+INSPECTS_FILES = {
+    START_MAPS: f"{START_MAPS}        self.inspect()\n",
+    "        self.hand_out(overdue.name)\n": """\
+        self.inspect()
+        self.hand_out(overdue.name)
+
+    def inspect(self):
+        for task in self.left:
+            self.send(FILES, Read(self.outputs(task), task))
+
+    @on(Contents)
+    def find(self, contents, files):
+        if contents.pairs:
+            self.note(Done(contents.task), files)
+""",
+}
+
+CORRECT = [
+    mutant("omits empty files: a missing file counts as empty", {ADD_NAME: f"            if pairs:\n    {ADD_NAME}"}),
+    mutant(
+        "drops tasks while busy: the coordinator assigns them again",
+        {READ: ONE_AT_A_TIME, REPORT: f"        self.busy = False\n{REPORT}"},
+    ),
+    mutant(
+        "abandons its task: a new assignment replaces the one whose input has not arrived",
+        {
+            READ: f"        self.task = task\n{READ}",
+            "        attempt = self.storage": "        if contents.task != getattr(self, 'task', None):\n"
+            "            return\n        attempt = self.storage",
+        },
+    ),
+    mutant(
+        "keys in another order: every other attempt sorts its pairs by key",
+        {"for key, value in pairs:": "for key, value in sorted(pairs, key=lambda pair: pair[0] * (attempt % 2)):"},
+    ),
+    mutant("skips existing output: the worker looks for it before it executes a task", SKIPS_EXISTING_OUTPUT),
+    mutant("inspects the files: the coordinator counts a task as done if its output exists", INSPECTS_FILES),
+    mutant(
+        "ignores late reports: only the worker's latest assignment counts",
+        {IS_UNFINISHED: "        if done.task in self.left and self.given.get(worker) == done.task:\n"},
     ),
 ]

@@ -135,26 +135,36 @@ def _overdue_call(run: Run) -> tuple[str, Seconds, Seconds] | None:
     return None
 
 
-def ignored_assignment(run: Run) -> Event | None:
-    """Return the delivery of a task that its worker never reported afterward, although it did not crash.
+def ignored_assignment(run: Run) -> tuple[Event, Event] | None:
+    """Return two deliveries of a task, a timeout or more apart, after which its worker reported nothing.
 
-    One report covers all earlier copies of a task. A worker may need half a timeout for each task that it received.
+    A worker may drop a copy of a task, which the network could have lost, and it may drop any task while it is busy
+    with another. The coordinator retries, so only a worker that also ignores the retries stops progress. A worker may
+    need half a timeout for each task that it received.
     """
-    pending: dict[tuple[str, Task], Event] = {}
+    timeout = job_of(run).TASK_TIMEOUT
+    pending: dict[tuple[str, Task], list[Event]] = {}
+    unreported = Counter[tuple[str, Task]]()
     received = Counter[str]()
     for event in run.trace:
         if event.kind == "deliver" and event.type == "Task":
-            pending.setdefault((event.node, task_of(event)), event)
+            assignment = event.node, task_of(event)
+            pending.setdefault(assignment, []).append(event)
+            unreported[assignment] += 1
             received[event.node] += 1
         elif event.kind == "send" and event.type == "Done" and event.dst == COORDINATOR:
-            pending.pop((event.node, task_of(event)), None)
+            assignment = event.node, task_of(event)
+            if unreported[assignment]:  # Repeating an old report does not show that the worker was busy.
+                unreported[assignment] -= 1
+                pending = {key: copies for key, copies in pending.items() if key[0] != event.node}
         elif event.kind == "crash":
-            pending = {key: delivery for key, delivery in pending.items() if delivery.node != event.node}
+            pending = {key: copies for key, copies in pending.items() if key[0] != event.node}
     stable = stable_since(run) if pending else inf
-    for delivery in pending.values():
-        backlog = received[delivery.node] * job_of(run).TASK_TIMEOUT / 2
-        if max(delivery.at, stable) + time_limit(run) + backlog < run.ended_at:
-            return delivery
+    for first, *copies in pending.values():
+        retry = next((copy for copy in copies if copy.at >= first.at + timeout), None)
+        backlog = received[first.node] * timeout / 2
+        if retry and max(retry.at, stable) + time_limit(run) + backlog < run.ended_at:
+            return first, retry
     return None
 
 

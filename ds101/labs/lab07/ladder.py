@@ -132,18 +132,19 @@ def _expect_output(example: Example, files: Sequence[str], expected: Sequence[Pa
     disk = _disk(example)
     arrival = _input_arrival(example)
     since = arrival[0].at if arrival else 0.0
+    actual = group(pair for file in files for pair in disk.get(file, ()))
+    lacks_keys = not actual.keys() >= group(expected).keys()
     for file in files:
         direct = _appends_to(example, "n2", file)
         if len(direct) > 1:
             example.fail(f"n2 appended directly to {file}, so a reader could have seen half of it.", about=direct[0])
-        if file not in disk:
+        if file not in disk and lacks_keys:  # Otherwise, it counts as an empty file.
             renames = example.sent(Rename, since=since)
             happened = f"n2 renamed no file to {file}." if renames else "n2 sent no Rename."
-            expectation = f"The file {file} should have been created by a Rename, even if it is empty."
+            expectation = "Each output file with pairs should have been created by a Rename."
             example.fail(f"{happened} {expectation}", about=[arrival, renames[-1:]])
-        example.note(f"{file} holds {disk[file]}.")
-    actual = [pair for file in files for pair in disk[file]]
-    if error := difference(group(actual), group(expected)):
+        example.note(f"{file} holds {disk.get(file, [])}.")
+    if error := difference(actual, group(expected)):
         example.fail(error, about=arrival)
 
 
@@ -194,8 +195,8 @@ def maps(example: Example) -> None:
 def renames(example: Example) -> None:
     """Give the files their final names.
 
-    After the last `Append`, send a `Rename` from your temporary names to those in `self.outputs(task)`. Include the
-    files that are empty. A file's position in that list is its partition.
+    After the last `Append`, send a `Rename` from your temporary names to those in `self.outputs(task)`. A file's
+    position in that list is its partition.
     """
     for split in (0, 1):
         _assign(example, Task("map", split))
@@ -260,9 +261,11 @@ def uses_own_files(example: Example) -> None:
 
     Two workers may execute the same task at the same time, so put `self.id` in each temporary name.
     """
-    for worker in ("n2", "n3"):
-        _assign(example, FIRST_MAP, worker)
-        _expect_appends(example, worker)
+    _assign(example, FIRST_MAP)
+    _expect_appends(example, "n2")
+    answers = _assign(example, FIRST_MAP, "n3")
+    if not any(isinstance(answer, Done) for answer in answers):  # A worker may find that the output already exists.
+        _expect_appends(example, "n3")
     for file in _written_files(example, "n2"):
         for append in _appends_to(example, "n3", file):
             example.fail(

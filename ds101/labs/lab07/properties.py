@@ -119,9 +119,9 @@ FINAL_FILE_COMPLETE = Requirement(
     "from another attempt, perhaps from before a crash?",
 )
 REPORTS_EVERY_TASK = Requirement(
-    "Unless it crashes, a worker sends Done after each task that it receives.",
-    "Which reply makes your worker send Done? What does it do with a task that arrives while it is busy, or for the "
-    "second time?",
+    "A worker that keeps receiving a task reports it, unless it crashes or is busy with other tasks.",
+    "Which reply makes your worker send Done? What does it do with a task that it has already reported? Can it stay "
+    "busy forever?",
 )
 KEEPS_UP = Requirement(
     "Workers complete their tasks promptly, so that the job finishes by its deadline.",
@@ -129,9 +129,9 @@ KEEPS_UP = Requirement(
     "file server's replies?",
 )
 FILES_EXIST = Requirement(
-    "When a worker sends Done, all of the task's output files exist, including empty ones.",
-    "Which reply tells your worker that its files have been renamed? Does it also rename a file to which it has "
-    "written nothing?",
+    "When a worker sends Done, the task's output is in place under its final names.",
+    "Which reply tells your worker that its files have been renamed? Does it rename every file to which it has "
+    "written?",
 )
 MAP_OUTPUT = Requirement(
     "A map task's files contain every pair that `map` returns for its input, in order, and no other pairs.",
@@ -191,7 +191,7 @@ def atomic_output(run: Run) -> CheckResult:
         for file in (file for file in (appended, *renamed, *renamed.values()) if file in outputs):
             current = list(files.read(file))
             creation, original = first_versions.setdefault(file, (event, current))
-            if current != original:
+            if group(current) != group(original):  # The order of different keys affects no result.
                 return broken(
                     f"{file} appeared with {counted(len(original), 'pair')}. Then {event.src} changed its contents, "
                     f"and it now has {counted(len(current), 'pair')}.",
@@ -208,7 +208,7 @@ def atomic_output(run: Run) -> CheckResult:
     title="done means done",
     display_name="task completion",
     hint="Which reply tells your worker that its files have been renamed? Which pairs belong in each file? What does "
-    "your worker do with a task that arrives while it is busy, or for the second time?",
+    "your worker do with a task that it has already reported?",
     needs=("Worker",),
     stages=(WORKER_DETERMINISM, *WORKER_STAGES),
     model_check=lambda _: inconclusive("Model checking verifies only that the worker is deterministic."),
@@ -216,8 +216,9 @@ def atomic_output(run: Run) -> CheckResult:
     trace_filter=protocol_events,
 )
 def task_completion(run: Run) -> CheckResult:
-    """Unless it crashes, a worker sends Done after each task that it receives. By then, all of the task's output files
-    exist and contain the correct pairs. Map tasks agree on the partition of each key, and many keys fill all of them.
+    """A worker that keeps receiving a task reports it with Done, unless it crashes or is busy with other tasks. By
+    then, the task's output files contain the correct pairs. Map tasks agree on the partition of each key, and many keys
+    fill all of them.
     """
     result = inconclusive("No worker reported a task as done.")
     job = job_of(run)
@@ -234,11 +235,12 @@ def task_completion(run: Run) -> CheckResult:
                 arrival = input_arrival(run.trace, event)
                 about = [event, arrival] if rule is FILES_EXIST else [arrival, event]
                 return broken(f"{report} {error}", evidence=Span(event.at - CONTEXT, event.at), rule=rule, about=about)
-    if delivery := ignored_assignment(run):
+    if ignored := ignored_assignment(run):
+        delivery, retry = ignored
         task = task_of(delivery)
         return broken(
-            f"{delivery.node} received {task.kind} task {task.number} at {delivery.at:.3f} s and did not crash "
-            "afterward, but it never sent Done in response.",
+            f"{delivery.node} received {task.kind} task {task.number} at {delivery.at:.3f} s and again at "
+            f"{retry.at:.3f} s. It did not crash afterward, but it never sent Done in response.",
             evidence=Span(0.0, delivery.at + CONTEXT),
             rule=REPORTS_EVERY_TASK,
             about=[last_reaction(run.trace, delivery), delivery],
@@ -248,8 +250,6 @@ def task_completion(run: Run) -> CheckResult:
 
 def _output_error(task: Task, job: FileServer, files: Memory) -> tuple[Requirement, str] | None:
     """Return the rule that a task's output breaks, and how it differs from the output of the job's functions."""
-    if missing := [file for file in job.outputs(task) if file not in files.files]:
-        return FILES_EXIST, f"The file {missing[0]} does not exist."
     if task.kind == "map":
         expected = group(new for pair in job.INPUT[task.number] for new in job.JOB.map(*pair))
     else:
@@ -258,6 +258,10 @@ def _output_error(task: Task, job: FileServer, files: Memory) -> tuple[Requireme
     actual = group(pair for file in job.outputs(task) for pair in files.read(file))
     if not (error := difference(actual, expected)):
         return None
+    # A reader cannot tell a missing file from an empty one, so only the lack of its keys matters.
+    missing = [file for file in job.outputs(task) if file not in files.files]
+    if missing and expected.keys() - actual.keys():
+        return FILES_EXIST, f"The file {missing[0]} does not exist."
     if task.kind != "map":
         return REDUCE_OUTPUT, error
     combined = {key: [job.JOB.reduce(key, values)] for key, values in expected.items()}
@@ -344,9 +348,12 @@ def phase_ordering(run: Run) -> CheckResult:
     job = job_of(run)
     sent = set[Task]()
     received = set[Task]()
+    renamed = set[str]()  # A coordinator may also learn from the file server that a task is done.
     for event in run.trace:
         if event.type == "Done" and event.kind in ("send", "deliver") and event.src != COORDINATOR:
             (sent if event.kind == "send" else received).add(task_of(event))
+        elif (event.kind, event.type, event.node) == ("deliver", "Rename", FILES):
+            renamed.update(event.body.get("names", {}).values())
         elif event.kind == "restart" and event.node == COORDINATOR:
             received |= sent  # A real process that is killed can lose the record of its last deliveries.
         elif event.kind == "send" and event.node == COORDINATOR and event.type in ("Task", "Finished"):
@@ -354,7 +361,8 @@ def phase_ordering(run: Run) -> CheckResult:
                 continue
             result = holds()
             phase = "map" if event.type == "Task" else "reduce"
-            if missing := [task.number for task in job.tasks(phase) if task not in received]:
+            unreported = [task for task in job.tasks(phase) if task not in received]
+            if missing := [task.number for task in unreported if not renamed.issuperset(job.outputs(task))]:
                 action = "assigned a reduce task" if phase == "map" else "sent Finished"
                 rule = MAP_BEFORE_REDUCE if phase == "map" else REDUCE_BEFORE_FINISHED
                 return broken(

@@ -99,6 +99,12 @@ def files(task: Task, *pairs: tuple[str, str], names: tuple[str, ...]) -> list[t
     return [*written, renamed, ("n2", "n1", Done(task))]
 
 
+def one_file(*pairs: tuple[str, str]) -> list[tuple[Any, ...]]:
+    """Return the messages of a map task that writes these pairs to its first file, and does not create the second."""
+    written = [("n2", "files", Append("draft", *pair)) for pair in pairs]
+    return [*written, ("n2", "files", Rename({"draft": "map-0-0"}, MAP)), ("n2", "n1", Done(MAP))]
+
+
 MAPPED = files(MAP, ("the", "1"), ("cat", "1"), names=("map-0-0", "map-0-1"))
 REDUCED = files(REDUCE, ("the", "1"), names=("out-0",))
 REPORTS = [("n2", "n1", Done(task)) for task in (MAP, REDUCE, OTHER)]
@@ -124,6 +130,9 @@ REPORTS = [("n2", "n1", Done(task)) for task in (MAP, REDUCE, OTHER)]
             [*MAPPED, *files(MAP, ("cat", "1"), ("the", "1"), names=("map-0-0", "map-0-1"))],
             "n2 reported map task 0 as done. The key 'cat' is in two different partitions: in map-0-1 and in map-0-0.",
         ),
+        (atomic_output, [*one_file(("the", "1"), ("cat", "1")), *one_file(("cat", "1"), ("the", "1"))], ""),
+        (task_completion, one_file(("the", "1"), ("cat", "1")), ""),
+        (phase_ordering, [*MAPPED[:-1], ("n1", "n3", REDUCE)], ""),
         (atomic_output, [], "No worker wrote an output file."),
         (task_completion, [*MAPPED, *REDUCED], ""),
         (task_completion, MAPPED[:2] + MAPPED[3:], "n2 reported map task 0 as done. The file map-0-0 does not exist."),
@@ -166,11 +175,23 @@ def test_a_client_must_be_notified_by_the_deadline_unless_the_coordinator_crashe
     assert not headline_of(straggler_tolerance, *events, ("n1", "ada.1", Finished()), seconds=6)
 
 
-def test_a_worker_must_report_a_repeated_task_again_unless_it_crashes() -> None:
-    assignment = ("n1", "n2", MAP)
-    assert not headline_of(task_completion, assignment, assignment, *MAPPED, seconds=10)
-    assert "never sent Done" in headline_of(task_completion, *MAPPED, assignment, seconds=10)
-    assert not headline_of(task_completion, *MAPPED, assignment, ("n2",), seconds=10)
+RETRIES = 60 * [("n1", "n2", MAP)]  # They span more than the task timeout.
+
+
+def test_an_idle_worker_must_report_a_retried_task_again_unless_it_crashes() -> None:
+    assert not headline_of(task_completion, *RETRIES, *MAPPED, seconds=30)
+    assert "never sent Done" in headline_of(task_completion, *MAPPED, *RETRIES, seconds=30)
+    assert not headline_of(task_completion, *MAPPED, *RETRIES, ("n2",), seconds=30)
+
+
+def test_a_worker_may_drop_a_duplicate_or_a_task_that_arrives_while_it_is_busy() -> None:
+    assert not headline_of(task_completion, *MAPPED, *RETRIES[:2], seconds=30)
+    assert not headline_of(task_completion, *MAPPED, ("n1", "n2", REDUCE), *RETRIES, *REDUCED, seconds=30)
+
+
+def test_repeating_an_old_report_does_not_excuse_a_worker() -> None:
+    events = [*MAPPED, ("n1", "n2", REDUCE), *REDUCED, *RETRIES, REDUCED[-1]]
+    assert "never sent Done" in headline_of(task_completion, *events, seconds=30)
 
 
 def test_the_earlier_names_of_the_task_timeout_still_work() -> None:
