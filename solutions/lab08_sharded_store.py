@@ -197,8 +197,8 @@ from ds101.labs.lab08 import (
 #   most one. There may be more servers than shards.
 # - *Minimal movement.* When a server joins, shards move only to that server. When a server leaves, only its shards
 #   move. The number of moves is not checked beyond that.
-# - *Configuration numbering.* The number increases by one whenever the set of servers changes, even if no shard moves,
-#   and at no other time. A number always refers to the same assignment, even after a crash.
+# - *Configuration numbering.* The number never decreases, and a number always refers to the same assignment, even
+#   after a crash. We suggest adding one whenever the set of servers changes, but that is not graded.
 # </details>
 
 
@@ -307,14 +307,15 @@ check("lab08", Controller, seed=seed, size=size)
 #
 # - *Per-shard linearizability.* Each request is executed at most once, however often it is retried and wherever its
 #   shard moves. An answered request takes effect at a single instant between its first transmission and its first
-#   reply, and a retry receives the same reply.
+#   reply, and a retry receives the same reply. A read, in which every amount is 0, may instead be executed again.
 # - *Migration completion.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, every shard
 #   is served by its assigned owner, all other servers reply `NotMine`, and no server is still sending `InstallShard`.
 # - *Availability during migration.* A server that has learned that it owns a shard, has begun to serve it and still
 #   owns it answers requests for it immediately, even while other shards are migrating or other servers are down. After
 #   a restart, it may first wait for a configuration.
 #
-# A server that does not have a shard must reply `NotMine` instead of forwarding the request to the owner.
+# Instead of replying `NotMine`, a server may forward the request, so that the client receives the owner's answer. A
+# server that answers for a shard that it knows it owns has begun to serve it, even if it asked another server.
 # </details>
 
 
@@ -472,8 +473,8 @@ check("lab08", ShardServer, seed=seed, size=size)
 #   total.
 # - *Strict serializability.* Each request is executed atomically and at most once. The replies must match a serial
 #   order in which each request takes effect between its first transmission and its first reply. **Strict
-#   serializability** is serializability with this additional real-time requirement. It applies to reads too, and
-#   a retry receives the same reply, as in task 2.
+#   serializability** is serializability with this additional real-time requirement. It applies to reads too. As
+#   in task 2, a retry receives the same reply, except that a read may be executed again.
 # - *Transaction termination.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, no
 #   transaction is left unfinished, even if its client has given up. A read of all accounts is then answered, and so is
 #   a retry of that read or of any client's latest request. Servers that do not handle a request must still reply

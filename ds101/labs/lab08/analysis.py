@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Any, NamedTuple
 
@@ -74,12 +74,28 @@ def final_audit(run: Run) -> list[Operation]:
     return audit
 
 
+def is_relayed(trace: Trace, attempt: Operation, owner: str) -> bool:
+    """Return whether a shard's owner may have supplied the answer to a request that was sent to another server.
+
+    Designs forward requests in messages of their own, so any message from the owner before the reply counts.
+    """
+    if not is_answer(attempt.reply) or (arrival := _arrival_of(trace, attempt)) is None:
+        return False
+    for event in trace:
+        if event.kind == "send" and event.at >= arrival.at:
+            if event.src == owner and (event.dst == arrival.src or _is_between_servers(event)):
+                return True
+            if event.dst == arrival.src:
+                break
+    return False
+
+
 # The sequential specification of the store, against which the clients' replies are checked.
 
 BUDGET = Budget(steps=50_000)  # A history that needs more is skipped, because further trials are a better use of time.
 
 SAME_REPLY = Requirement(
-    "A retry receives the same reply as the original request.",
+    "A retry of a request that changes balances receives the same reply as the original request.",
     "Does the server that answered the retry have the client's last request number and reply, even after a migration "
     "or a crash? Could two servers have served the shard at the same time?",
 )
@@ -134,12 +150,34 @@ def current_attempts(run: Run) -> list[Operation]:
     return attempts
 
 
+def _is_read(request: Update) -> bool:
+    return not any(request.amounts.values())
+
+
+def _executions(attempts: Sequence[Operation]) -> Iterator[Operation]:
+    """Yield an operation for each request, and another for each retry of a read that returned other balances.
+
+    A read changes nothing, so a server may execute it again instead of repeating its first reply.
+    """
+    answered = defaultdict[tuple[str, int], list[Operation]](list)
+    for attempt in attempts:
+        if is_answer(attempt.reply):
+            answered[attempt.request.client, attempt.request.number].append(attempt)
+    for operation in requests_in(History(attempts), Update, is_answer):
+        request = operation.request
+        if operation.reply is not None or not _is_read(request):  # An unanswered read has no effect.
+            yield operation
+        for retry in answered[request.client, request.number]:
+            if retry.reply != operation.reply:
+                yield replace(retry, began=operation.began)
+
+
 def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:
     """Check that a single copy of the accounts, executing each request at most once, could have given these replies."""
     attempts = current_attempts(run)
     first_replies: dict[tuple[str, int], Operation] = {}
     for attempt in attempts:
-        if is_answer(attempt.reply):
+        if is_answer(attempt.reply) and not _is_read(attempt.request):
             request = attempt.request
             first = first_replies.setdefault((request.client, request.number), attempt)
             if attempt.reply != first.reply:
@@ -154,11 +192,7 @@ def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:
                 )
     if not any(isinstance(attempt.reply, Balances) for attempt in attempts):
         return inconclusive("No request returned a balance.")
-    operations = [
-        operation
-        for operation in requests_in(History(attempts), Update, is_answer)
-        if operation.reply is not None or any(operation.request.amounts.values())  # An unanswered read has no effect.
-    ]
+    operations = list(_executions(attempts))
     model = Accounts(run.settings["OPENING_BALANCE"], (lambda account: shard_of(run, account)) if per_shard else None)
     result: CheckResult = linearizable(operations, model, BUDGET)
     return (SINGLE_COPY if per_shard else SERIAL_ORDER).applied_to(result)
@@ -167,12 +201,12 @@ def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:
 # A reference model of the controller.
 #
 # A request that was interrupted by a crash may or may not have taken effect. The model therefore keeps every state that
-# the controller could be in, and each reply rules some of them out.
+# the controller could be in, and each reply rules some of them out. Each property has its own set of states, so that a
+# bug in one cannot be blamed on another.
 
-COUNTS_CHANGES = Requirement(
-    "The configuration number increases by one when the set of servers changes, and at no other time.",
-    "Which Join and Leave requests must the controller ignore, and does a change count even if no shard moves? Which "
-    "number and which members does it know right after a crash?",
+NEVER_DECREASES = Requirement(
+    "The configuration number never decreases, even after a crash.",
+    "Which number does the controller know right after a crash? Does it store a configuration before it replies?",
 )
 STABLE_ASSIGNMENT = Requirement(
     "A configuration number always refers to the same assignment, even after a crash.",
@@ -215,17 +249,16 @@ class _State(NamedTuple):
 
 
 class Reply(NamedTuple):
-    """The number in one reply of the controller, and how it violates each property. None means no violation."""
+    """The number in one reply of the controller, and how it violates a property. None means no violation."""
 
     number: int
     about: list[Event]  # The send of the reply, followed by any restart since the previous one, and by that reply.
-    numbering: tuple[Requirement, str] | None
-    balance: tuple[Requirement, str] | None
-    movement: tuple[Requirement, str] | None
+    violation: tuple[Requirement, str] | None
 
 
-def replies(run: Run) -> Iterator[Reply]:
-    """Check each configuration that the controller sent."""
+def replies(run: Run, aspect: str) -> Iterator[Reply]:
+    """Check the numbering, the balance or the movement of each configuration that the controller sent."""
+    rule = {"numbering": _numbering, "balance": _balance, "movement": _movement}[aspect]
     shards = run.settings["SHARDS"]
     previous = Configuration(0, [FIRST] * shards)
     states = {_State((FIRST,))}
@@ -245,23 +278,20 @@ def replies(run: Run) -> Iterator[Reply]:
                 request = unanswered.pop(0)
                 states = {state.after(request) for state in states}
             current = Configuration(event.body["number"], list(event.body["owners"]))
-            candidates, violations = sorted(states), []
-            for rule in (_numbering, _balance, _movement):
-                consistent = [state for state in candidates if not rule(state, previous, current)]
-                violations.append(None if consistent else rule(candidates[0], previous, current))
-                candidates = consistent or candidates
-            yield Reply(current.number, [event, *earlier], *violations)
+            consistent = [state for state in states if not rule(state, previous, current)]
+            violation = None if consistent else rule(min(states), previous, current)
+            yield Reply(current.number, [event, *earlier], violation)
             earlier = [event]
-            previous, states = current, {_State(state.members) for state in candidates}
+            previous, states = current, {_State(state.members) for state in consistent or states}
 
 
-def _numbering(state: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
-    if current.number != (expected := previous.number + len(state.changes)):
-        return COUNTS_CHANGES, (
-            f"The controller sent a Configuration with number={current.number}. "
-            f"After configuration {previous.number}, {state.describe()}, so the number should be {expected}."
+def _numbering(_: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
+    # Servers may miss configurations and only compare their numbers, so gaps and needless new numbers do no harm.
+    if current.number < previous.number:
+        return NEVER_DECREASES, (
+            f"The controller sent a Configuration with number={current.number} after configuration {previous.number}."
         )
-    if not state.changes and current.owners != previous.owners:
+    if current.number == previous.number and current.owners != previous.owners:
         return STABLE_ASSIGNMENT, (
             f"Configuration {current.number} was first {previous.owners} and then {current.owners}."
         )
@@ -522,8 +552,8 @@ def unserved_request(trace: Trace, attempts: Sequence[Operation], owners: dict[i
 
 def wrong_answer(trace: Trace, attempt: Operation) -> list[Event | Operation]:
     """Return an attempt with the arrival of its request, because a transfer's reply comes from a later handler."""
-    arrivals = [event for event in _arrivals(trace, attempt.node, "Update") if base_name(event.src) == attempt.client]
-    return [attempt, *[event for event in arrivals if event.at >= attempt.began][:1]]
+    arrival = _arrival_of(trace, attempt)
+    return [attempt, arrival] if arrival else [attempt]
 
 
 def endless_handover(trace: Trace, resend: Event) -> list[Event]:
@@ -542,6 +572,11 @@ def _assigns(configuration: Event, shard: int, server: str) -> bool:
 
 def _arrivals(events: Iterable[Event], node: str, type_name: str) -> list[Event]:
     return [event for event in events if (event.kind, event.node, event.type) == ("deliver", node, type_name)]
+
+
+def _arrival_of(trace: Trace, attempt: Operation) -> Event | None:
+    arrivals = (event for event in _arrivals(trace, attempt.node, "Update") if base_name(event.src) == attempt.client)
+    return next((event for event in arrivals if event.at >= attempt.began), None)
 
 
 def _last_timeout(trace: Trace, node: str) -> list[Event]:

@@ -53,7 +53,7 @@ class GetConfiguration(Message):
 
 
 class Configuration(Message):
-    """A shard map that assigns shard `i` to `owners[i]`. The number increases by one with each membership change."""
+    """A shard map that assigns shard `i` to `owners[i]`. A later assignment has a higher number."""
 
     number: int
     owners: list[str]

@@ -15,6 +15,7 @@ from ds101.labs.lab08.analysis import (
     departure,
     endless_handover,
     final_audit,
+    is_relayed,
     latest_handover,
     replies,
     shard_of,
@@ -41,6 +42,7 @@ from ds101.labs.numbered_requests import requests_in
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
+from ds101.verdict import Verdict
 
 # Task 1: the controller balances the shards, moves as few as it can, and numbers its configurations.
 
@@ -51,11 +53,14 @@ ALWAYS_REPLIES = Requirement(
 )
 
 
-def _check_rule(run: Run, rule: str) -> CheckResult:
-    result = inconclusive("The configuration never changed.")
-    for reply in replies(run):
-        if violation := getattr(reply, rule):
-            requirement, headline = violation
+NO_CHANGE = "The configuration never changed."
+
+
+def _check_rule(run: Run, aspect: str) -> CheckResult:
+    result = inconclusive(NO_CHANGE)
+    for reply in replies(run, aspect):
+        if reply.violation:
+            requirement, headline = reply.violation
             return broken(headline, rule=requirement, about=reply.about)
         result = holds() if reply.number else result
     return result
@@ -97,14 +102,13 @@ def minimal_movement(run: Run) -> CheckResult:
     points=2,
     title="one configuration a number",
     display_name="configuration numbering",
-    hint="What does your controller know right after a crash? What should change when a server that is already a "
-    "member joins again?",
+    hint="What does your controller know right after a crash? Can the owners change without a new number?",
     needs=("Controller",),
     stages=CONTROLLER_STAGES,
 )
 def configuration_numbering(run: Run) -> CheckResult:
-    """Every request is answered with the latest configuration. Its number increases by one whenever the set of servers
-    changes, and at no other time, and it always refers to the same assignment, even across crashes.
+    """Every request is answered with the latest configuration. Its number never decreases, and it always refers to the
+    same assignment, even across crashes.
     """
     answered = {event.dst for event in run.trace if event.kind == "send" and event.type == Configuration.__name__}
     for event in run.trace:
@@ -116,7 +120,9 @@ def configuration_numbering(run: Run) -> CheckResult:
                     rule=ALWAYS_REPLIES,
                     about=event,
                 )
-    return _check_rule(run, "numbering")
+    result = _check_rule(run, "numbering")
+    numbers = {reply.number for reply in replies(run, "numbering")}
+    return inconclusive(NO_CHANGE) if result.verdict is Verdict.HOLDS and len(numbers) == 1 else result
 
 
 # Task 2: each shard behaves like a single copy, reaches its owner, and stays available while others move.
@@ -127,7 +133,7 @@ OWNER_SERVES = Requirement(
     "have been deleted too early, or been mistaken for an old version?",
 )
 OTHERS_REDIRECT = Requirement(
-    "Once the migrations have ended, every server but a shard's owner replies NotMine.",
+    "Once the migrations have ended, every server but a shard's owner replies NotMine or forwards the request.",
     "How does this server find out that the shard is assigned elsewhere, even if it missed a configuration? Could a "
     "resent or delayed InstallShard have left two servers with the shard?",
 )
@@ -160,6 +166,7 @@ KEEPS_SERVING = Requirement(
 def linearizability(run: Run) -> CheckResult:
     """Each request is executed at most once, no matter how often it is sent or where its shard has moved. It takes
     effect at a single instant between its first transmission and its first reply, and a retry receives the same reply.
+    A read may instead be executed again.
     """
     return check_linearizable(run, per_shard=True)
 
@@ -177,7 +184,8 @@ def linearizability(run: Run) -> CheckResult:
 )
 def migration_completion(run: Run) -> CheckResult:
     """Within 20 RETRY_INTERVALs of the last fault and the last configuration change, every shard is served by the
-    server that the controller assigned it to, all others reply NotMine, and no server is still sending shards.
+    server that the controller assigned it to, all others reply NotMine or forward requests to it, and no server is
+    still sending shards.
     """
     audit = final_audit(run)
     owners = assignments(run)[-1].owners
@@ -190,6 +198,7 @@ def migration_completion(run: Run) -> CheckResult:
         else:  # A former owner may still know the reply to an old request.
             is_old = operation.request.client != AUDITOR
             is_correct = isinstance(operation.reply, NotMine) or (is_old and is_answer(operation.reply))
+            is_correct = is_correct or is_relayed(run.trace, operation, owners[shard])
         if not is_correct:
             owner = owners[shard]
             trace = trace_until(run, operation.ended)
@@ -198,7 +207,7 @@ def migration_completion(run: Run) -> CheckResult:
                 about = unserved_request(trace, [operation], {shard: owner})
             else:
                 expected = "It should have replied NotMine.\n"
-                expected += f"The shard is assigned to {owner}, and a server must not forward a request."
+                expected += f"The shard is assigned to {owner}, so only that server may execute the request."
                 about = [operation, *(stalled_migration(trace, shard, owner) or latest_handover(trace, shard))]
             action = f"replied with {type(operation.reply).__name__}" if operation.reply else "did not reply"
             return broken(
@@ -303,7 +312,8 @@ def conservation(run: Run) -> CheckResult:
 )
 def strict_serializability(run: Run) -> CheckResult:
     """Each request is executed atomically and at most once, even if servers crash. It takes effect at a single instant
-    between its first transmission and its first reply, and a retry receives the same reply.
+    between its first transmission and its first reply, and a retry receives the same reply. A read may instead be
+    executed again.
     """
     return check_linearizable(run)
 

@@ -84,12 +84,15 @@ def violation(prop: Property, run: Run) -> str:
         ([(Join("n2"), 1, "1122"), (Leave("n2"), 2, "1122")], "assigns shard 2 to n2", "", ""),
         ([(Join("n2"), 1, "1122"), (Join("n3"), 2, "2213")], "", "Shard 0 moved from n1 to n2 when n3 joined.", ""),
         ([(Join("n2"), 1, "1122"), (GetConfiguration(), 1, "1212")], "", "no server joined", "was first"),
-        ([(Join("n2"), 1, "1122"), (Join("n2"), 2, "1122")], "", "", "should be 1"),
-        ([(Join("n2"), 1, "1122"), (Join("n3"), 1, "1123")], "", "", "should be 2"),
+        ([(Join("n2"), 1, "1122"), (Join("n2"), 2, "1122")], "", "", ""),
+        ([(Join("n2"), 5, "1122"), (Join("n3"), 9, "1123")], "", "", ""),
+        ([(Join("n2"), 2, "1122"), (GetConfiguration(), 1, "1122")], "", "", "number=1 after configuration 2"),
+        ([(Join("n2"), 1, "1122"), (Join("n3"), 1, "1123")], "", "", "was first"),
         ([(Join("n2"), 1, "11")], "has 2 owners", "", ""),
         ([(Join("n2"), 0, ""), (GetConfiguration(), 0, "1111")], "", "", ""),
         ([(Join("n2"), 0, ""), (Join("n3"), 2, "1123")], "", "", ""),
-        ([(Join("n2"), 0, ""), (GetConfiguration(), 1, "1111")], "n1 has 4 shards", "", ""),
+        ([(Join("n2"), 0, ""), (GetConfiguration(), 1, "1111")], "", "", ""),
+        ([(Join("n2"), 0, ""), (Join("n2"), 1, "1111")], "n1 has 4 shards", "", ""),
     ],
 )
 def test_configuration_violations_are_detected_and_described(
@@ -122,6 +125,14 @@ def test_a_retry_must_get_the_same_reply_unless_the_client_has_moved_on() -> Non
     retry = operation("ada", 1, "n1", 0.4, Balances({"a": 94}), a=-5)
     assert check_linearizable(run_of(TraceBuilder(), first, retry)).verdict is BROKEN
     assert check_linearizable(run_of(TraceBuilder(), first, second, retry)).verdict is HOLDS
+
+
+@pytest.mark.parametrize(("balance", "verdict"), [(100, HOLDS), (95, HOLDS), (90, BROKEN)])
+def test_a_retried_read_may_return_its_first_reply_or_a_later_balance(balance: int, verdict: Verdict) -> None:
+    read = operation("ada", 1, "n1", 0.0, Balances({"a": 100}), a=0)
+    payment = operation("bob", 1, "n1", 0.2, Balances({"a": 95}), a=-5)
+    retry = operation("ada", 1, "n1", 0.4, Balances({"a": balance}), a=0)
+    assert check_linearizable(run_of(TraceBuilder(), read, payment, retry)).verdict is verdict
 
 
 def test_a_delayed_duplicate_does_not_disturb_the_numbering_of_requests() -> None:
@@ -160,6 +171,18 @@ def test_migration_must_end_with_each_shard_at_its_owner_and_none_in_flight() ->
     assert "replied with Balances" in violation(
         migration_completion, moved(operation(AUDITOR, 1, "n1", 4.0, OPENING, a0=0))
     )
+
+
+@pytest.mark.parametrize(("executor", "verdict"), [("n2", HOLDS), ("n3", BROKEN)])
+def test_a_server_may_forward_a_request_only_to_the_owner(executor: str, verdict: Verdict) -> None:
+    read = operation(AUDITOR, 1, "n1", 4.0, OPENING, a0=0)
+    builder = TraceBuilder((CONTROLLER, "n1", "n2", "n3"))
+    builder.message(CONTROLLER, "n1", MOVED, 1.0)
+    builder.message(f"{AUDITOR}.1", "n1", read.request, 4.0)
+    builder.message("n1", executor, read.request)
+    builder.message(executor, "n1", OPENING)
+    builder.message("n1", f"{AUDITOR}.1", OPENING)
+    assert migration_completion.check(run_of(builder, read)).verdict is verdict
 
 
 @pytest.mark.parametrize(

@@ -170,7 +170,8 @@ MISTAKES = {
     "lab08": [
         slow("reports_configuration", {"[FIRST] * self.SHARDS)": "[FIRST] * 8)"}),
         slow("keeps_configuration", "number stored last"),
-        slow("keeps_configuration", {"1, servers, owners)": "1, sorted({*owners}), owners)"}),
+        slow("keeps_configuration", "idle members forgotten"),
+        slow("remembers_idle_members", {"len(rest) < len(self.servers)": "request.server in self.owners"}),
         slow("executes", {"min(balances.values())": "max(balances.values())"}),
         diagnosed("executes", {"min(balances.values()) >= 0": "True"}, "with balances={'ada': -1}"),
         slow("keeps_shards", "reply stored first"),
@@ -234,7 +235,8 @@ MISTAKES = {
         slow("resets_timer", "refusing resets the timer", "had to refuse"),
         slow("wins", "accepts half of the votes", "before 3 of the 4"),
         slow("wins", "needs three votes", "as soon as 2 of the 3"),
-        slow("ignores_old_votes", {"self.see(vote.term)": "pass"}, "received a Vote for term 7"),
+        slow("ignores_old_votes", "counts stale votes", "before 3 of the 5"),
+        slow("steps_down", "does not step down", "received a HeartbeatReply for term 7"),
         slow("ignores_stale_leader", "yields to a stale heartbeat", "sent no Heartbeat"),
     ],
     "lab13": [
@@ -305,7 +307,11 @@ def test_a_step_rejects_the_mistake_that_it_forbids(lab, step, bug, phrase, erro
         ("lab03", "waits_longer", {"self.timeouts[peer] *= 2": "self.timeouts[peer] += self.PERIOD"}),
         ("lab03", "keeps_newer_entry", {CONCLUSION: "raise NotYet"}),
         ("lab04", "survives_restart", {SCORE: "hash((stable_hash(key), stable_hash(backend)))"}),
+        ("lab07", "renames", {"names[draft] = file": "if pairs: names[draft] = file"}),
         ("lab08", "executes", SUBCLASS_OF_REPLY),
+        ("lab08", "gives_up_shard", lab08.FORWARDING),
+        ("lab08", "serves_one_shard", lab08.FORWARDING),
+        ("lab08", "remembers_idle_members", {"(self.number + 1, servers": "(self.number + 2, servers"}),
         # Four nodes may commit with two if they elect with three.
         pytest.param(
             "lab14", "survives_even_split", {"[-self.majority]": "[self.majority - 1]"}, marks=pytest.mark.slow
