@@ -31,15 +31,19 @@ class StormLimits:
 
         def is_met() -> object:
             if self.max_bytes is not None and network.bytes_sent > self.max_bytes:
-                raise TooMuchSentError(
-                    f"More than {self.max_bytes / 1e6:,.0f} MB had been sent after {network.queue.now:.2f} s. Look for "
-                    "messages that keep growing or that are resent without end."
-                )
+                raise self.bytes_error(network, self.max_bytes)
             if self.check_after is not None and network.record.count > self.check_after:
                 self.check_events(network)
             return condition is not None and condition()
 
         return is_met
+
+    def bytes_error(self, network: SimulatedNetwork, max_bytes: int) -> MessageStorm:
+        """Return the error for a run that has sent too many bytes."""
+        return TooMuchSentError(
+            f"More than {max_bytes / 1e6:,.0f} MB had been sent after {network.queue.now:.2f} s. Look for "
+            "messages that keep growing or that are resent without end."
+        )
 
     def check_events(self, network: SimulatedNetwork) -> None:
         """Stop a run that has more than `check_after` events. A subclass may raise that number instead."""

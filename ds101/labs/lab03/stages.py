@@ -19,7 +19,7 @@ def _builder(part: str) -> StageBuilder:
         constants = {name: value for name, value in settings.items() if name.isupper()}
         return with_settings(parts[part], **constants)
 
-    return StageBuilder(part, configured(build), shrinking=ShrinkRules(min_nodes=2))
+    return StageBuilder(part, configured(build), shrinking=ShrinkRules(min_nodes=2), limits_traffic=True)
 
 
 def _long_run(builder: StageBuilder, rounds: int) -> SimulationStage:

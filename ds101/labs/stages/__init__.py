@@ -50,7 +50,8 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - violations.py       `Violations`, in which a reference model collects the rules that a run breaks
 - model_check.py      `ModelCheckStage`, which explores every interleaving, and its failure
 - simulation.py       `SimulationStage`, which runs trials in the simulation, and its failure
-- event_limits.py     the limits on a simulation's events, which tell a steady timer from a storm
+- event_limits.py     the limits on a simulation's events, which tell a run that is merely long from a storm
+- steady_traffic.py   whether the messages of such a run have a steady rate
 - processes.py        `ProcessStage`, which runs trials on real processes, and its failure
 - builder.py          `StageBuilder`, which creates the stages that run the same nodes
 - parallel.py         running several trials on real processes at the same time

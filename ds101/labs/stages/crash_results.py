@@ -7,7 +7,7 @@ from dataclasses import replace
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive, to_do
 from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
 from ds101.labs.functions.formatting import with_crash
-from ds101.labs.stages.event_limits import TooManyFiringsError
+from ds101.labs.stages.event_limits import MessageLimitError, RunTooLongError
 from ds101.model.crashes import crash_in, crash_of, node_error
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
@@ -15,7 +15,7 @@ VIOLATION_HINT = "Compare this message with the lab's API table. Why did your no
 LOOP_HINT = "Which condition should end that loop, and is it guaranteed to become true?"
 FLOOD_HINT = "Which message or timer triggers another one of the same type, and what would stop that cycle?"
 MESSAGE_SIZE_HINT = "Which data does a message contain that its receiver already has?"
-TOO_MANY_FIRINGS = "too many firings"  # The evidence of a result that a steady timer has left inconclusive.
+RUN_TOO_LONG = "run too long"  # The evidence of a result that steady timers or traffic have left inconclusive.
 
 # Every lab has these rules. A run that breaks one of them breaks all the properties of its stage.
 # A rule needs no denial if its results carry a `Crash`, from which a report takes its title.
@@ -42,6 +42,11 @@ BOUNDED_TRAFFIC = Requirement(
     MESSAGE_SIZE_HINT,
     denial="The nodes sent too much data.",
 )
+MESSAGE_LIMIT = Requirement(
+    "The nodes stay within the task's limit on messages.",
+    "Which timer sends this message, and does the protocol need it that often?",
+    denial="The nodes sent too many messages.",
+)
 HANDLED_MESSAGES = Requirement(
     "A node has a handler for every message that it receives.",
     "Was the message meant for a client or another node? Add a handler only if this node should receive it.",
@@ -50,7 +55,8 @@ WELL_TYPED_MESSAGES = Requirement(
     "Each field of a message has its declared type.",
     "Where does the sender get the value of that field, and are the arguments in the right order?",
 )
-SLOW_FAILURES = (HANDLER_RETURNS, NO_FLOOD, BOUNDED_TRAFFIC)  # A run that breaks one of these lasts until a limit.
+TRAFFIC_RULES = (NO_FLOOD, BOUNDED_TRAFFIC, MESSAGE_LIMIT)
+SLOW_FAILURES = (HANDLER_RETURNS, *TRAFFIC_RULES)  # A run that breaks one of these lasts until a limit.
 RULES = {
     CrashKind.MISTAKE: FOLLOWS_API,
     CrashKind.STUCK: HANDLER_RETURNS,
@@ -61,8 +67,10 @@ RULES = {
 
 def explain_crash(error: BaseException) -> CheckResult:
     """Return the result for a run in which a node crashed. If it raised `NotYet`, the result says what to write."""
-    if isinstance(error, TooManyFiringsError):
-        return inconclusive(str(error), evidence=TOO_MANY_FIRINGS)
+    if isinstance(error, RunTooLongError):
+        return inconclusive(str(error), evidence=RUN_TOO_LONG)
+    if isinstance(error, MessageLimitError):
+        return breaking(MESSAGE_LIMIT, str(error))
     if isinstance(error, MessageStorm):
         return breaking(BOUNDED_TRAFFIC if isinstance(error, TooMuchSentError) else NO_FLOOD, str(error))
     crash = crash_in(error)

@@ -13,7 +13,7 @@ from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.base import Outcome, TrialStage
-from ds101.labs.stages.event_limits import LabSimulation
+from ds101.labs.stages.event_limits import LabSimulation, RunTooLongError
 from ds101.labs.stages.explain_failure import TrialFailure, relevant_part
 from ds101.labs.stages.model_check import explored_stages
 from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to_violation
@@ -32,7 +32,7 @@ MAX_EVENTS, MAX_BYTES = 100_000, 20_000_000
 # A correct but inefficient solution can exceed any limit in a large generated trial. Such a trial is abandoned early
 # and does not count against the solution. A real message storm also occurs in the small trials.
 LARGE_TRIAL_OPERATIONS, MAX_BYTES_IN_LARGE_TRIAL = 30, 4_000_000
-TOO_MUCH_TRAFFIC = "Your code produces too much traffic in this large trial for it to be checked, which is allowed."
+TOO_MUCH_TRAFFIC = "Your code produces too much traffic in this trial for it to be checked, which is allowed."
 
 
 @dataclass(frozen=True)
@@ -45,9 +45,12 @@ class SimulationStage(TrialStage):
         trials: Generates the trials from a random generator and a size, which multiplies their number.
         display_name: The name that reports show. It defaults to `name`.
         abandons_scripts: Whether an adversary's trial that exceeds the limits on traffic is left out instead of failed.
+        limits_traffic: Whether the task states a limit on messages for these trials. Otherwise, a trial that is merely
+            too long for a solution's steady traffic is abandoned.
     """
 
     abandons_scripts: bool = field(default=True, kw_only=True, compare=False, repr=False)
+    limits_traffic: bool = field(default=False, kw_only=True, compare=False, repr=False)
     kind = "simulation"
 
     @property
@@ -79,14 +82,18 @@ class SimulationStage(TrialStage):
         # Abandoning a trial costs no points, so there every event counts. Completing such a trial would take long,
         # and it could lower a score that an earlier release gave.
         allows_polling = not self.may_abandon(trial)
-        return LabSimulation(
-            *arguments, latency=trial.latency, most_events=MAX_EVENTS, allows_polling=allows_polling, **options
-        )
+        limits = {"most_events": MAX_EVENTS, "allows_polling": allows_polling, "limits_traffic": self.limits_traffic}
+        return LabSimulation(*arguments, latency=trial.latency, **limits, **options)
 
     def may_abandon(self, trial: Trial) -> bool:
-        """Return whether a solution may exceed the limits on events and bytes in this trial."""
+        """Return whether a solution may exceed the limits on events and bytes in this trial, even in a storm."""
         # The adversary may wait for a whole minute, during which even ordinary heartbeats can exceed them.
         return (trial.script is not None and self.abandons_scripts) or self._is_large(trial)
+
+    def abandons(self, trial: Trial, run: Run) -> bool:
+        """Return whether a run has reached a limit in a way that leaves the verdict to the other trials."""
+        is_required = trial.script is not None and not self.abandons_scripts
+        return super().abandons(trial, run) or (isinstance(run.error, RunTooLongError) and not is_required)
 
     def _is_large(self, trial: Trial) -> bool:
         return isinstance(self.trials, TrialGenerator) and trial.operations > LARGE_TRIAL_OPERATIONS
@@ -118,7 +125,7 @@ class SimulationStage(TrialStage):
             else:
                 trial = trial_from(line.trial, nodes)
                 run = self.run_watched(nodes, trial)
-                if isinstance(run.error, MessageStorm) and self.may_abandon(trial):
+                if self.abandons(trial, run):
                     return not_applicable(TOO_MUCH_TRAFFIC), run.trace
                 # The check may ask about a node that shrinking removed.
                 run = Counterexample(trial, check(run), run).run

@@ -84,6 +84,7 @@ class StageResult:
         held: The number of runs or searches in which the property was exercised and held.
         unexercised: The reason why the latest inconclusive run did not exercise the property.
         undecided: The reason why the stage could not reach any verdict.
+        too_long: What happened in the first trial that was abandoned because of steady timers or traffic.
         truncated: Whether the search stopped before it had explored every state.
         failure: The violation, if one was found.
         coverage: A description of how much was checked, such as "5 runs (random faults)".
@@ -99,6 +100,7 @@ class StageResult:
     held: int = 0
     unexercised: str = ""
     undecided: str = ""
+    too_long: str = ""
     truncated: bool = False
     failure: Failure | None = None
     coverage: str = ""

@@ -14,7 +14,7 @@ from ds101.labs.mistakes.replies import misdirected_reply
 from ds101.labs.polling import TimerUsage, measuring_timers
 from ds101.labs.specification import Effort, find_lab
 from ds101.labs.stages import evaluator, simulation
-from ds101.labs.stages.crash_results import NO_FLOOD
+from ds101.labs.stages.crash_results import MESSAGE_LIMIT
 from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.trials import Trial
 
@@ -98,13 +98,13 @@ def test_ignored_messages_get_a_warning_but_do_not_count_toward_the_limit(noisy_
 
 def test_a_storm_that_breaks_every_property_is_found_after_one_long_run(noisy_raft):
     rules, runs = rules_broken(noisy_raft, (AMONG_PEERS, stages.RECOVERY), (stages.RECOVERY,))
-    assert rules == [NO_FLOOD, NO_FLOOD]
+    assert rules == [MESSAGE_LIMIT, MESSAGE_LIMIT]
     assert runs == 1
 
 
 def test_a_later_storm_does_not_affect_a_property_without_its_stage(noisy_raft):
     rules, _ = rules_broken(noisy_raft, (AMONG_PEERS,), (stages.RECOVERY,))
-    assert rules == [None, NO_FLOOD]
+    assert rules == [None, MESSAGE_LIMIT]
 
 
 def test_the_search_for_a_misdirected_reply_does_not_read_the_trace_for_each_message(noisy_raft):

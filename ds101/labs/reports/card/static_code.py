@@ -16,7 +16,7 @@ from ds101.labs.reports.card.model import Excerpt, MarkKind
 from ds101.labs.reports.card.relevance import MAX_HANDLER_LINES, most_related
 from ds101.labs.reports.excerpts import class_at, definitions, function_at, is_leftover, listing, text_at, window
 from ds101.labs.specification import Parts
-from ds101.labs.stages.crash_results import NO_FLOOD
+from ds101.labs.stages.crash_results import MESSAGE_LIMIT, NO_FLOOD
 from ds101.trace import Trace
 
 YOUR_CODE = "Your code"
@@ -32,8 +32,10 @@ def static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     if result.trace is None:
         return _called_functions(result, parts) if parts else None
     functions = definitions(parts).values()
-    if result.rule == NO_FLOOD and (code := _excerpt(_flooding(result.trace, functions))):
+    if result.rule == NO_FLOOD and (code := _excerpt(_busiest(result.trace, functions, ("deliver", "fire")))):
         return replace(code, reason="This handler ran most often.")
+    if result.rule == MESSAGE_LIMIT and (code := _excerpt(_busiest(result.trace, functions, ("fire",)))):
+        return replace(code, reason="This timer fired most often.")
     code = _excerpt(most_related(functions, " ".join((problem_of(result), *result.steps[-1:]))))
     return code and replace(code, guess="This function is only a guess, because the run was not recorded.")
 
@@ -91,9 +93,9 @@ def _called_functions(result: CheckResult, parts: Parts) -> Excerpt | None:
     return code and replace(code, marks=handler_mark(lines[0]))
 
 
-def _flooding(trace: Trace, functions: Collection[Line]) -> list[Line]:
-    """Return the student's handler that ran most often."""
-    triggers = Counter(event.type for event in trace if event.kind in ("deliver", "fire"))
+def _busiest(trace: Trace, functions: Collection[Line], kinds: Collection[str]) -> list[Line]:
+    """Return the student's handler that ran most often for these kinds of event."""
+    triggers = Counter(event.type for event in trace if event.kind in kinds)
     decorators = {line: re.findall(r"\w+", text_at(Line(line.file, line.number - 1))) for line in functions}
     handlers = (line for name, _ in triggers.most_common() for line in functions if name in decorators[line])
     return next(map(function_at, handlers), [])
