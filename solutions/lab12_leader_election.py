@@ -393,7 +393,7 @@ check("lab12", Candidate, seed=seed, size=size)
 # - *Leader quorum.* A node sends heartbeats in a term only after a majority has voted for it in that term. A leader
 #   that crashes restarts as a follower.
 # - *Election safety.* No two nodes send heartbeats in the same term.
-# - *Term monotonicity.* A node adopts a higher term from *any* message, including a reply. Afterward, it sends no
+# - *Term monotonicity.* A node adopts a higher term from a `RequestVote` or a `Heartbeat`. Afterward, it sends no
 #   message with a lower term, except to repeat a vote. Once a node has sent a term, this holds even across a crash.
 #   A new election increases the term by exactly one.
 #
@@ -412,7 +412,7 @@ check("lab12", Candidate, seed=seed, size=size)
 #   average, and no vote requests.
 #
 # Replying to a heartbeat or to a vote request that you refuse helps a stale node catch up sooner, but the checks do not
-# require these replies.
+# require these replies. Adopting a higher term from a reply helps in the same way, and it is not graded either.
 # </details>
 
 

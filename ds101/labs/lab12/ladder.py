@@ -139,14 +139,36 @@ def require_heartbeats(example: Example, kind: type[Message]) -> None:
 def await_election(example: Example, timeout: Seconds = ELECTION_DEADLINE) -> RequestVote:
     """Wait until n1 asks all of its peers for their votes, and return its request. A pre-vote does not count."""
     mark = example.mark()
+    run_until(example, partial(_vote_requests, example, mark), timeout)
+    return _require_election(example, mark, timeout)
 
-    def requests(*, resent: bool = False) -> list[RequestVote]:
-        sends = example.sent(RequestVote, sender="n1", after=mark, resent=resent)
-        return [sent.message for sent in sends if type(sent.message) is RequestVote]
 
-    found = run_until(example, requests, timeout)
+def await_election_after_reply(
+    example: Example, heartbeat: type[Message], term: int, timeout: Seconds = ELECTION_DEADLINE
+) -> RequestVote | None:
+    """Wait for an election after the leader n1 has received a reply with this higher term.
+
+    Return None if n1 still leads in its old term instead, which is what it would do if the reply had been lost.
+    """
+    mark = example.mark()
+    if not run_until(example, partial(_vote_requests, example, mark), timeout):
+        recent: list[Sent[Any]] = example.sent(heartbeat, sender="n1", since=example.world.now - MIN_TIMEOUT)
+        if recent and all(sent.message.term < term for sent in recent):
+            example.note("n1 ignores the reply, and keeps leading in its old term.")
+            return None
+    return _require_election(example, mark, timeout)
+
+
+def _vote_requests(example: Example, mark: int, *, resent: bool = False) -> list[RequestVote]:
+    sends = example.sent(RequestVote, sender="n1", after=mark, resent=resent)
+    return [sent.message for sent in sends if type(sent.message) is RequestVote]
+
+
+def _require_election(example: Example, mark: int, timeout: Seconds) -> RequestVote:
+    """Return the first new request that n1 has sent after `mark`, once all of its peers have been asked."""
+    found = _vote_requests(example, mark)
     if not found:
-        copies = requests(resent=True)
+        copies = _vote_requests(example, mark, resent=True)
         outcome = f"only repeated its RequestVote for term {copies[-1].term}" if copies else "sent no RequestVote"
         example.fail(
             f"n1 heard from no leader for {duration(timeout)}, but it {outcome}.",
@@ -321,6 +343,11 @@ def _expect_election(example: Example, term: int) -> None:
     expect_request(example, await_election(example), _request("n1", term))
 
 
+def _heartbeats_outside(example: Example, term: int, mark: int = 0) -> list[Sent[Heartbeat]]:
+    """Return the heartbeats for other terms than the one that n1 won. It stays in that one if it ignores a reply."""
+    return [sent for sent in example.sent(Heartbeat, after=mark) if sent.message.term != term]
+
+
 def _win(example: Example) -> None:
     """Give n1 just enough votes to win its first election."""
     _expect_election(example, 3)
@@ -410,7 +437,7 @@ def ignores_old_votes(example: Example) -> None:
     _expect_election(example, 3)
     for voter, vote in (("n4", Vote(7, False)), ("n2", Vote(3, True)), ("n3", Vote(3, True))):
         deliver(example, voter, vote)
-    require_stepped_down(example, example.sent(Heartbeat), Vote, 7)
+    require_stepped_down(example, _heartbeats_outside(example, 3), Vote, 7)
 
 
 # Task 3
@@ -469,14 +496,16 @@ def follows(example: Example) -> None:
 
 @RAFT_LADDER.step
 def adopts_terms(example: Example) -> None:
-    """Adopt a higher term from any message.
+    """Adopt a higher term from a heartbeat.
 
     Begin `follow`, like every other message handler, by passing the message's term to `see`.
     """
     deliver(example, "n4", Heartbeat(7))
     _expect_election(example, 8)
     deliver(example, "n2", Vote(12, False))
-    _expect_election(example, 13)
+    request = await_election(example)
+    if request != _request("n1", 9):  # A node may ignore the term of a reply.
+        expect_request(example, request, _request("n1", 13))
 
 
 @RAFT_LADDER.step
@@ -508,17 +537,29 @@ def ignores_stale_leader(example: Example) -> None:
 
 @RAFT_LADDER.step
 def steps_down(example: Example) -> None:
-    """Step down for a reply with a higher term.
+    """Step down for a higher term.
 
-    Write `hear`. A leader that adopts a higher term becomes a follower, so it stops sending heartbeats.
+    A leader that adopts a higher term becomes a follower, so it stops sending heartbeats. Write `hear`, which lets a
+    stale leader step down sooner, although the checks also let it ignore a reply.
     """
     _win(example)
     deliver(example, "n2", HeartbeatReply(7))
     mark = example.mark()
     example.wait(3 * INTERVAL)
-    require_stepped_down(example, example.sent(Heartbeat, after=mark), HeartbeatReply, 7)
-    _ask(example, "n4", 5, "the request was for term 5 and n1 had already seen term 7", voter="n1")
+    require_stepped_down(example, _heartbeats_outside(example, 3, mark), HeartbeatReply, 7)
+    kept_leading = bool(example.sent(Heartbeat, after=mark))
+    votes = request_vote(example, "n4", "n1", _request("n4", 5))
+    for vote in votes:
+        if vote.message.term != 5:
+            reject(example, vote, f"n1 voted for n4 in term {vote.message.term}, although the request was for term 5.")
     _ask(example, "n4", 8, voter="n1")
+    if kept_leading or votes:  # n1 has ignored the reply, but it must not ignore another leader.
+        example.begin()
+        keeps_leading(example)
+        deliver(example, "n2", Heartbeat(7))
+        mark = example.mark()
+        example.wait(3 * INTERVAL)
+        require_stepped_down(example, example.sent(Heartbeat, after=mark), Heartbeat, 7)
 
 
 @RAFT_LADDER.step
@@ -529,7 +570,12 @@ def campaigns_after_leading(example: Example) -> None:
     """
     _win(example)
     deliver(example, "n2", HeartbeatReply(7))
-    _expect_election(example, 8)
+    request = await_election_after_reply(example, Heartbeat, 7)
+    if request is None:
+        request_vote(example, "n3", "n1", _request("n3", 7))  # n1 must adopt this term, and refuse this log.
+        _expect_election(example, 8)
+    elif request != _request("n1", 4):  # With CheckQuorum, a leader that ignores the reply steps down anyway.
+        expect_request(example, request, _request("n1", 8))
 
 
 @RAFT_LADDER.step

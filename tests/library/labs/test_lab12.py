@@ -177,6 +177,9 @@ YES, NO = Vote(3, True), Vote(3, False)
             "n2 sent a HeartbeatReply for term 3 after it had sent a HeartbeatReply for term 4.",
         ),
         (term_monotonicity, [("n1", "n2", Heartbeat(4)), ("n2",), ("n2", "n1", HeartbeatReply(2))], ""),
+        (term_monotonicity, [("n1", "n2", Vote(4, False)), ("n2", "n1", request(3))], ""),  # It ignored the reply.
+        (term_monotonicity, [("n1", "n2", HeartbeatReply(4)), ("n2", "n1", request(3))], ""),
+        (term_monotonicity, [("n1", "n2", HeartbeatReply(4)), ("n2", "n1", request(5))], ""),
         (
             term_monotonicity,
             [("n1", "n2", Heartbeat(4)), ("n2", "n1", HeartbeatReply(3))],
