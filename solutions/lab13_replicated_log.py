@@ -132,7 +132,7 @@ lost_sale()
 # | `Reply(value)` | The request has been applied, and `value` was the key's value right afterward (`None` if it had none). Send it to the request's sender, not to `request.client`: each attempt has its own address. |
 # | `NotLeader()` | The client should try another node. This does not promise that the request will never be applied. |
 # | `AppendEntries(term, leader_commit, prev_log_index, prev_log_term, entries)` | Append `entries` after the entry with this index and term. `leader_commit` is the leader's commit index. At index 0, the checks send the term 0, and accept any term from your leader. |
-# | `AppendReply(term, success, index)` | The reply, with the follower's current term. On success, the logs match up to `index`. On failure, `index` is the follower's last index. If the follower has a conflicting entry, a lower index is accepted too. |
+# | `AppendReply(term, success, index)` | The reply, with the follower's current term. On success, the logs match up to `index`. On failure, `index` is a hint for the leader. The test followers send their last index, and yours may send any number. |
 # | `InstallSnapshot(term, last_included_index, last_included_term, state)` | The leader's snapshot, which covers the log up to this entry. The reply is an `AppendReply`. |
 #
 # The class `Log` does the index arithmetic for you. A log is immutable, so `replace_after` and `compact` return a new
@@ -203,8 +203,8 @@ from ds101.labs.lab13 import (
 #
 # Two more rules become visible only when your node can lead, so task 2 checks them. An `AppendEntries` that is not
 # stale acts as a heartbeat, even if it fails the consistency check. After a successful check, the follower advances its
-# commit index to `leader_commit`, but not beyond the index that it reports, and it never moves the commit index
-# backward. Advance the commit index in a method of its own, so that tasks 3 and 4 can override it.
+# commit index to `leader_commit`, but not beyond the index that it reports. Later code is simpler if the commit index
+# never moves backward, but that is not graded. Advance it in a method of its own, which tasks 3 and 4 can override.
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
@@ -218,7 +218,7 @@ from ds101.labs.lab13 import (
 # - *Log consistency check.* The follower rejects or ignores an `AppendEntries` from an earlier term, and replies to
 #   every other one. It accepts the entries exactly when it has the preceding entry, and it deletes entries only from
 #   the first conflict on. On success, it reports the index `prev_log_index + len(entries)`, even if its log is longer.
-#   Its term and every entry that it has acknowledged survive a crash.
+#   A rejection may carry any index. Its term and every entry that it has acknowledged survive a crash.
 # - *Vote granting.* In each term, it votes for the first candidate whose log is at least as up to date as its own, and
 #   for no other, even across crashes. There are two optional exceptions: leader stickiness, and refusing a candidate
 #   in a term in which the follower has heard from a leader.
@@ -354,9 +354,9 @@ check("lab13", Follower, seed=seed, size=size)
 # There are two properties:
 #
 # - *Commit rule.* A node becomes leader only with the votes of a majority in its term, and it answers requests with
-#   `NotLeader` until then. As in lab12, it steps down when any message has a higher term. It advances its commit index
-#   to an entry only when a majority of all nodes, counting itself, stores that entry and the entry is from its current
-#   term. The check reads your commit index from `leader_commit`.
+#   `NotLeader` until then. It steps down when it adopts a higher term, which is optional for a reply, as in lab12. It
+#   advances its commit index to an entry only when a majority of all nodes, counting itself, stores that entry and the
+#   entry is from its current term. The check reads your commit index from `leader_commit`.
 # - *Log replication.* A new leader sends `AppendEntries` to all followers immediately and then regularly, and it appends
 #   the requests that it receives. Within 30 heartbeat intervals, every follower that replies has all of the leader's
 #   entries. If those followers and the leader are a majority, and the last entry is from the leader's own term, the
@@ -698,8 +698,8 @@ check("lab13", CompactStore, seed=seed, size=size)
 # <details><summary>Hint 3</summary>
 #
 # If the next index for a follower is not greater than `self.entries.start`, that entry has been discarded, and the
-# follower needs an `InstallSnapshot`. On the follower, do not install a snapshot that ends at or before your commit
-# index, but still acknowledge its index.
+# follower needs an `InstallSnapshot`. On the follower, do not install a snapshot that ends at or before your last
+# applied entry, but still acknowledge its index.
 # </details>
 
 # %% [markdown]

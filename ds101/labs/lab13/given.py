@@ -82,7 +82,8 @@ class AppendEntries(Message):
 class AppendReply(Message):
     """The reply to `AppendEntries` or `InstallSnapshot`, with the follower's current term.
 
-    On success, the logs match up to `index`. A rejected `AppendEntries` is answered with the follower's last index.
+    On success, the logs match up to `index`. In a rejection, `index` is only a hint for the leader, which is
+    usually the follower's last index.
     """
 
     term: int

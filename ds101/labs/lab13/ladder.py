@@ -18,6 +18,7 @@ from ds101.labs.lab12.ladder import (
     TIMING,
     WRITE_ORDER_HINT,
     await_election,
+    await_election_after_reply,
     crash_after_first_write,
     deliver,
     deliveries,
@@ -102,6 +103,18 @@ def _accepts(
     _expect(example, leader, _message(term, after, terms, commit), AppendReply(term, True, after[0] + len(terms)))
 
 
+def _rejects(example: Example, leader: str, message: AppendEntries) -> int:
+    """Require a rejection, and return its index, which may be any number."""
+    replies = _replicate(example, leader, message)
+    if not replies:
+        example.fail(f"n1 sent no AppendReply to {leader}. It should have sent one with success=False.", about=message)
+    reply = replies[0]
+    expected = AppendReply(message.term, False, reply.index)
+    if reply != expected:
+        example.fail(mismatch("n1", reply, expected, to=message), about=reply)
+    return reply.index
+
+
 def _rejects_stale(example: Example, message: AppendEntries | InstallSnapshot, current_term: int) -> None:
     for reply in _replicate(example, "n3", message):
         if reply.success or reply.term != current_term:
@@ -162,11 +175,11 @@ def checks_consistency(example: Example) -> None:
     """Run the consistency check.
 
     Accept the entries only if your entry at `prev_log_index` has the term `prev_log_term`. Otherwise, reply with a
-    failure and your last index.
+    failure. Your last index helps the leader to back up, but the checks accept any index in a rejection.
     """
     _accepts(example, "n2", 1, (0, 0), [1, 1])
-    _expect(example, "n2", _message(1, (4, 1), [1]), AppendReply(1, False, 2))
-    _expect(example, "n3", _message(2, (2, 2), [2]), *(AppendReply(2, False, index) for index in (2, 1, 0)))
+    _rejects(example, "n2", _message(1, (4, 1), [1]))
+    _rejects(example, "n3", _message(2, (2, 2), [2]))
 
 
 @FOLLOWER_LADDER.step
@@ -182,8 +195,11 @@ def deletes_only_conflicts(example: Example) -> None:
     _accepts(example, "n2", 1, (3, 1))
     example.note("A new leader has a different entry 2, so n1's entries 2 and 3 must be deleted:")
     _accepts(example, "n3", 2, (0, 0), [1, 2])
-    _expect(example, "n3", _message(2, (3, 2)), AppendReply(2, False, 2))
+    index = _rejects(example, "n3", _message(2, (3, 2)))
     _accepts(example, "n3", 2, (2, 2))
+    if index != 2:  # The rejection has not shown where the log ends.
+        example.note("The next leader has the old entry 3, which n1 should no longer have:")
+        _rejects(example, "n2", _message(3, (3, 1)))
 
 
 @FOLLOWER_LADDER.step
@@ -220,13 +236,14 @@ def survives_restart(example: Example) -> None:
     """
     _accepts(example, "n2", 1, (0, 0), [1, 1])
     example.restart("n1")
-    probe = _message(1, (3, 1))
-    expected = AppendReply(1, False, 2)
     acknowledgments = example.sent(AppendReply)
-    reply = next(iter(_replicate(example, "n2", probe)), None)
-    if reply != expected:
-        loss = "\nn1 lost entries of its log in the crash." if reply and reply.index < 2 else ""
-        example.fail(mismatch("n1", reply, expected, to=probe) + loss, about=[reply or probe, *acknowledgments[:1]])
+    if _rejects(example, "n2", _message(1, (3, 1))) != 2:  # The rejection has not shown where the log ends.
+        probe = _message(1, (2, 1))
+        expected = AppendReply(1, True, 2)
+        reply = next(iter(_replicate(example, "n2", probe)), None)
+        if reply != expected:
+            loss = "\nn1 lost entries of its log in the crash." if reply and not reply.success else ""
+            example.fail(mismatch("n1", reply, expected, to=probe) + loss, about=[reply or probe, *acknowledgments[:1]])
     example.restart("n1")
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 2, 1))
@@ -499,7 +516,8 @@ def learns_commit_index(example: Example) -> None:
     """Learn the commit index as a follower.
 
     In your `Follower`, after a successful consistency check, call the method that advances the commit index. Pass
-    `leader_commit`, but at most the index that you report. Never move backward.
+    `leader_commit`, but at most the index that you report. Versions of Raft without this cap assume that a leader
+    always sends the rest of its log. Here it may send less, so your later entries may still differ from its own.
     """
     _give_log(example, "n1", [1, 1, 1])
     example.note("n2 has committed a different entry 3, so only n1's first two entries are committed:")
@@ -508,16 +526,14 @@ def learns_commit_index(example: Example) -> None:
     lines = list(example.lines)
     _win(example)
     example.lines[:] = [*lines, "n1 wins the next election."]
-    *_, advancing, delayed = (event for event in deliveries(example, AppendEntries) if event.src != "n1")
+    *_, advancing, _ = (event for event in deliveries(example, AppendEntries) if event.src != "n1")
     for sent in example.sent(AppendEntries, sender="n1"):
-        message = sent.message
         # This message only reveals the commit index that n1 had as a follower.
-        source = delayed if message.leader_commit == delayed.body["leader_commit"] else advancing
         example.require(
-            min(2, message.prev_log_index + len(message.entries)) <= message.leader_commit <= 2,
-            f"n1 sent leader_commit={message.leader_commit}, but as a follower it should have advanced its commit "
-            "index to 2 and kept it there.",
-            about=[source, sent],
+            sent.message.leader_commit <= 2,
+            f"n1 sent leader_commit={sent.message.leader_commit}, but as a follower it should have advanced its commit "
+            "index to at most 2.",
+            about=[advancing, sent],
         )
 
 
@@ -547,17 +563,23 @@ def follows(example: Example) -> None:
 def campaigns_after_leading(example: Example) -> None:
     """Set the election timer again after stepping down.
 
-    A higher term in any message, even an `AppendReply`, makes a leader a follower. If your leader has canceled its
+    A leader that adopts a higher term, even from an `AppendReply`, becomes a follower. If your leader has canceled its
     election timer, `see` must set it again.
     """
     for message in (_message(10, (0, 0)), AppendReply(10, False, 0), Vote(10, False)):
         example.begin()
         _win(example)
         deliver(example, "n2", message)
-        example.note("n1 should now be a follower in term 10, with its election timer set.")
+        is_optional = not isinstance(message, AppendEntries)  # A node may ignore a reply.
+        condition = "Unless it ignores this reply, " if is_optional else ""
+        example.note(f"{condition}n1 should now be a follower in term 10, with its election timer set.")
         mark = example.mark()
         deliver(example, "n2", message)  # This duplicate has the current term, but it reaches a follower.
         sends = example.sent(AppendEntries, sender="n1", after=mark, resent=False)
+        if is_optional:
+            require_stepped_down(example, [sent for sent in sends if sent.message.term >= 10], type(message), 10)
+            await_election_after_reply(example, AppendEntries, 10, ELECTION_DEADLINE)
+            continue
         require_stepped_down(example, sends, type(message), 10)
         request = await_election(example, ELECTION_DEADLINE)
         if request.term <= 10:
@@ -910,8 +932,9 @@ def installs(example: Example) -> None:
 def ignores_old_snapshots(example: Example) -> None:
     """Do not install an outdated snapshot.
 
-    Reject a snapshot from an earlier term. If a current leader's snapshot ends at or before your commit index,
-    acknowledge it without installing it.
+    Reject a snapshot from an earlier term. If a current leader's snapshot ends at or before your last applied entry,
+    acknowledge it without installing it. Figure 13 of the extended Raft paper omits this test, which assumes that no
+    snapshot is older than your own. Here, an old one can arrive late.
     """
     snapshots = _obtain_snapshot(example, 16), _obtain_snapshot(example, 28)
     older, newer = sorted(snapshots, key=lambda snapshot: snapshot.last_included_index)

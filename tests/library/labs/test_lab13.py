@@ -90,7 +90,7 @@ YES = AppendReply(1, True, 2)
         ([(sends(1, (0, 0), 1, 1), YES)], ""),
         ([(sends(1, (0, 0), 1, 1), YES), (sends(1, (0, 0), 1), AppendReply(1, True, 1)), (sends(1, (2, 1)), YES)], ""),
         ([(sends(1, (0, 0), 1, 1), AppendReply(1, True, 1))], "with index=1. It should have had index=2."),
-        ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "sent AppendReply with success=True and index=2."),
+        ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "with success=True. It should have had success=False."),
         ([(sends(1, (1, 1), 1), AppendReply(1, True, 2))], "after (index 1, term 1)."),
         (
             [(sends(1, (0, 0), 1, 1), YES), ("crash", None), (sends(1, (2, 1)), AppendReply(1, False, 0))],
@@ -118,7 +118,6 @@ def test_a_followers_replies_to_append_entries_are_checked(exchanges: list[Any],
         (sends(2, (1, 2)), AppendReply(2, True, 2), requirements.REPORTS_MATCH),
         (sends(2, (2, 2)), AppendReply(2, False, 2), requirements.ACCEPTS_ENTRIES),
         (sends(2, (2, 2)), AppendReply(2, False, 0), requirements.KEEPS_ENTRIES),
-        (sends(2, (5, 2)), AppendReply(2, False, 4), requirements.REPORTS_LAST_INDEX),
         (sends(2, (2, 2)), None, requirements.ACKNOWLEDGES),
         (RequestVote(1, 2, 2), Vote(1, True), requirements.REFUSES_STALE_CANDIDATE),
         (RequestVote(3, 1, 2), Vote(3, True), requirements.ELECTION_RESTRICTION),
@@ -129,6 +128,19 @@ def test_a_wrong_reply_of_a_follower_names_the_rule_that_it_breaks(message: Any,
     ignored = sends(1, (0, 0)), None  # A missing reply counts only once another message has arrived.
     prop = vote_granting if isinstance(message, RequestVote) else log_consistency
     assert prop.check(answered(stored, (message, reply), ignored)).rule == rule
+
+
+@pytest.mark.parametrize("index", [-1, 0, 2, 4, 9])
+def test_a_rejection_may_carry_any_index(index: int) -> None:
+    run = answered((sends(1, (0, 0), 1, 1), YES), (sends(1, (5, 1)), AppendReply(1, False, index)))
+    assert log_consistency.check(run).verdict is HOLDS
+
+
+@pytest.mark.parametrize(("index", "verdict"), [(2, BROKEN), (0, INCONCLUSIVE)])
+def test_a_wrong_vote_does_not_count_if_a_rejection_suggests_a_wrong_log(index: int, verdict: Verdict) -> None:
+    rejection = sends(1, (5, 1)), AppendReply(1, False, index)
+    run = answered((sends(1, (0, 0), 1, 1), YES), rejection, (RequestVote(2, 0, 0), Vote(2, True)))
+    assert vote_granting.check(run).verdict is verdict
 
 
 def test_a_rule_has_a_hint_about_snapshots_only_if_the_nodes_take_them() -> None:
@@ -236,11 +248,23 @@ def test_a_crash_during_an_election_timeout_may_hide_any_higher_term(is_interrup
     assert Monitor(run_of(builder)).result(RuleGroup.HEARTBEAT).verdict is verdict
 
 
+def test_a_commit_index_may_fall() -> None:
+    heartbeats = [("n1", "n2", sends(3, (1, 3), committed=index), AppendReply(3, True, 1)) for index in (1, 0)]
+    assert log_matching.check(led(*STORED, *heartbeats)).verdict is HOLDS
+
+
+@pytest.mark.parametrize("reply", [Vote(4, False), AppendReply(4, False, 0)])
+@pytest.mark.parametrize("answer", [AppendReply(3, True, 1), AppendReply(4, False, 1)])
+def test_a_node_may_adopt_or_ignore_the_term_of_a_reply(reply: Any, answer: AppendReply) -> None:
+    run = led(*STORED, ("n3", "n1", reply), ("n3", "n2", reply), ("n1", "n2", sends(3, (1, 3)), answer))
+    assert Monitor(run).result(*RuleGroup).verdict is HOLDS
+
+
 def test_a_node_that_ignored_a_term_is_not_said_to_have_it() -> None:
-    late_reply = ("n3", "n2", AppendReply(4, False, 0))
+    new_leader = ("n3", "n2", sends(4, (0, 0)))
     acceptance = ("n1", "n2", sends(3, (0, 0)), AppendReply(3, True, 0))
-    result = log_matching.check(led(elected("n1", "n2", 3), late_reply, acceptance))
-    assert "from term 3 after it had received an AppendReply for term 4." in result.headline
+    result = Monitor(led(elected("n1", "n2", 3), new_leader, acceptance)).result(RuleGroup.LOG)
+    assert "from term 3 after it had received an AppendEntries for term 4." in result.headline
     assert [(event.kind, event.body["term"]) for event in result.about] == [("deliver", 4), ("send", 3)]
 
 
@@ -256,7 +280,7 @@ def test_violations_of_election_safety_are_reported() -> None:
         (("n1", "n3", sends(3, (0, 0), 3, value="b")), "earlier had a different request"),
         (("n3", "n2", sends(4, (0, 0), 4)), "(index 1, term 3) was committed in term 3"),
         (elected("n3", "n2", 4), "although it had reported having (index 1, term 3)"),
-        (("n1", "n2", sends(3, (1, 3)), AppendReply(3, False, 0)), "its log ends at 0"),
+        (("n1", "n2", sends(3, (1, 3)), AppendReply(3, False, 0)), "with index=0, although it had reported having"),
         (("n1", "n2", InstallSnapshot(3, 1, 3, None), AppendReply(3, True, 2)), "acknowledged index 2"),
     ],
 )

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from autograder.mutants import Mutant
+from autograder.mutants import Mutant, correct_solutions, lab13, parts_of
 from ds101 import Timer, on
 from ds101.labs.lab13 import ElectionTimeout, stages
 from ds101.labs.ladders.climb import climb
@@ -73,6 +73,35 @@ def test_a_node_that_counts_ticks_passes_every_step(lab: str, part: str) -> None
     parts = parts_with(lab, {})
     outcome = climb(find_lab(lab), ladder_of(lab, part), {**parts, part: counting_ticks(parts[part])})
     assert [result.headline for result in outcome.results if result.verdict is not Verdict.HOLDS] == []
+
+
+@pytest.mark.parametrize(
+    ("lab", "part", "name"),
+    [
+        ("lab12", "Candidate", "ignores the terms of replies"),
+        ("lab12", "Raft", "ignores the terms of replies"),
+        ("lab13", "Follower", "rejects with index 0"),
+        ("lab13", "Leader", "ignores the terms of replies"),
+    ],
+)
+def test_a_harmless_variant_passes_every_step(lab: str, part: str, name: str) -> None:
+    parts = find_lab(lab).parts_among(parts_of(lab, correct_solutions(lab)[name], name))
+    assert climb(find_lab(lab), ladder_of(lab, part), parts).is_complete
+
+
+FIGURE_13 = {lab13.IS_AHEAD: "if current and self.entries.term_at(index) != snapshot.last_included_term:"}
+
+
+@pytest.mark.parametrize(
+    ("part", "edits", "assumption"),
+    [
+        ("Leader", {"min(request.leader_commit, end)": "request.leader_commit"}, "without this cap"),
+        ("CompactStore", FIGURE_13, "Figure 13"),
+    ],
+)
+def test_a_step_catches_a_textbook_rule_and_names_its_assumption(part: str, edits: Edits, assumption: str) -> None:
+    (step,) = (step for step in ladder_of("lab13", part).steps if assumption in step.description)
+    assert step.run(parts_with("lab13", edits)).verdict is Verdict.BROKEN
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from ds101.trials.trial import Settings
 
 # Terms and elections
 CURRENT_TERM = Requirement(
-    "A node adopts a higher term from any message, and sends its current term in its own messages.",
+    "A node adopts a higher term from a leader or a candidate, and sends its current term in its own messages.",
     "Does every handler check the term of its message first, and does a leader or a candidate then step down? Is each "
     "new term stored before the node sends it?",
 )
@@ -86,11 +86,6 @@ REPORTS_MATCH = Requirement(
     "A successful AppendReply gives the index at which the leader's message ends.",
     "Up to which index does this message prove that the two logs match? Can your log be longer than that?",
 )
-REPORTS_LAST_INDEX = Requirement(
-    "When a follower rejects entries, it reports the index at which its log ends.",
-    "Which index do you send after a failed consistency check? If that is your last index, which earlier message or "
-    "crash left the log too long or too short?",
-)
 ACCEPTS_SNAPSHOT = Requirement(
     "A follower acknowledges each snapshot of the current leader, up to its last included index.",
     "What does your node reply to a snapshot that it has no need to install? Which index does that reply carry?",
@@ -122,17 +117,12 @@ COMMITS_OWN_TERM = Requirement(
     "From which term is the entry at the new commit index? As a follower, did the node advance its commit index past "
     "the entries that it had matched?",
 )
-COMMIT_ONLY_RISES = Requirement(
-    "A running node's commit index follows its leader's, and never moves backward.",
-    "What does a delayed message with a lower leader_commit do to your commit index? Does the node advance it as a "
-    "follower, and keep it when it becomes the leader?",
-)
 
 # Clients
 REDIRECTS = Requirement(
     "A node that is not the leader answers a request with NotLeader.",
-    "What does a follower or a candidate send when it receives a Request? Does a leader step down as soon as any "
-    "message has a higher term?",
+    "What does a follower or a candidate send when it receives a Request? Does a leader step down as soon as it "
+    "adopts a higher term?",
 )
 NO_FORWARDING = RuledOut(
     "This lab rules out forwarding and queuing requests: a node that is not the leader replies NotLeader.",
