@@ -268,7 +268,8 @@ check("lab06", Store, seed=seed, size=size)
 #   `Release` from an earlier turn arrives late.
 # - *Monotonic fencing tokens.* Tokens are positive integers. Each turn gets a higher token than all earlier turns, even
 #   after a crash or if the same node had the previous turn. A holder that renews in time keeps its token. After a
-#   restart, the service may either continue the interrupted turn or begin a new one.
+#   restart, the service may either continue the interrupted turn or begin a new one. It has the same choice when a
+#   holder renews an expired lease that it has not released, as long as the lock has not passed to another node.
 # - *FIFO fairness.* Only waiting nodes get a turn, in the order in which their first requests arrived. A node keeps its
 #   position whether or not it retries. The service may forget the queue in a crash.
 # - *Lock liveness.* The service grants the holder's renewals. It grants the lock to a waiting node when the lock is
@@ -386,7 +387,8 @@ check("lab06", LockService, seed=seed, size=size)
 # - *Holder responsiveness.* The holder sends `Acquire` when it starts and then at least every `RENEWAL` seconds. With a
 #   valid lease, it forwards each `Save` to the store immediately, and then relays the store's reply to the client
 #   unchanged. Without one, it replies `Refused` immediately. You may stop using a lease early, but not before half of
-#   `LEASE / DRIFT` has passed, unless the holder has crashed or the store has refused that lease's token.
+#   `LEASE / DRIFT` has passed, unless the holder has crashed or the store has refused that lease's token. After a
+#   crash, the holder may drop the replies to its earlier writes, which the network could have lost anyway.
 #
 # The holder must therefore not back off, renew less often while it has the lease, or queue a `Save` until it gets the
 # lock.

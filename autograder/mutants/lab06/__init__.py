@@ -142,11 +142,6 @@ MUTANTS = [
         LIVENESS,
     ),
     mutant(
-        "expiry only under contention: a lone holder keeps its token after its lease has expired",
-        {ON_EXPIRY: f'{ON_EXPIRY}        if self.holder != "unknown" and not self.waiting:\n            return\n'},
-        TOKENS,
-    ),
-    mutant(
         "hard-coded lease: every lease lasts 0.5 seconds",
         {SET_EXPIRY: SET_EXPIRY.replace("self.LEASE", "0.5")},
         EXCLUSION,
@@ -204,5 +199,26 @@ MUTANTS = [
         "one token: every holder writes with the same one",
         {"Write(request.text, self.token, client)": "Write(request.text, 1, client)"},
         SYSTEM_FENCING,
+    ),
+]
+
+CORRECT = [
+    mutant(
+        "lazy expiry: a late holder keeps its token unless another node has asked for the lock",
+        {
+            UNKNOWN: f"{UNKNOWN}\n        self.is_expired = False",
+            "if self.holder is None:": "if self.holder is None or self.is_expired:",
+            ON_EXPIRY: f"{ON_EXPIRY}        self.is_expired = True\n        if not self.waiting:\n            return\n",
+            SEND_GRANT: f"self.is_expired = False\n        {SEND_GRANT}",
+        },
+    ),
+    mutant(
+        "pending clients: the holder drops the replies for clients that it has forgotten in a crash",
+        {
+            "self.ask(RenewalDue())": "self.pending = set()\n        self.ask(RenewalDue())",
+            IF_VALID: f"{IF_VALID}\n            self.pending.add(client)",
+            RELAY: "        if answer.client in self.pending:\n"
+            f"            self.pending.remove(answer.client)\n    {RELAY}",
+        },
     ),
 ]

@@ -204,7 +204,8 @@ def mutual_exclusion(run: Run) -> CheckResult:
 )
 def monotonic_tokens(run: Run) -> CheckResult:
     """Each turn gets a positive token that is higher than those of all earlier turns, even after a crash or if the same
-    client had the previous turn. A holder that renews its lease in time keeps its token.
+    client had the previous turn. A holder that renews its lease in time keeps its token, and a late one may keep it if
+    the lock has not changed hands.
     """
     return _result(run, TOKENS)
 
@@ -295,7 +296,8 @@ def lease_expiry(run: Run) -> CheckResult:
 )
 def responsiveness(run: Run) -> CheckResult:
     """A holder requests the lock when it starts and then every RENEWAL seconds. It immediately forwards or refuses each
-    Save, and it refuses none during the first half of a lease. It relays the store's replies unchanged.
+    Save, and it refuses none during the first half of a lease. It relays the store's replies unchanged, except that it
+    may drop those to writes from before a crash.
     """
     return _holder_result(run, RESPONSIVENESS)
 

@@ -18,6 +18,7 @@ from ds101.labs.lab06 import (
     Read,
     Refused,
     Release,
+    Save,
     Server,
     Text,
     Write,
@@ -96,7 +97,8 @@ WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
         (mutual_exclusion, [*N1, RELEASE, *turn(0.8, "n2", 2)], ""),
         (mutual_exclusion, [*N1, *RESTART, *turn(0.9, "n2", 2)], "but n1 had it until 1.101 s."),
         (monotonic_tokens, [*N1, *turn(1.2, "n2", 1)], "n2 began a turn with token 1, but an earlier turn had token 1"),
-        (monotonic_tokens, [*N1, *turn(1.5, "n1", 1)], "n1's turn expired at 1.110 s"),
+        (monotonic_tokens, [*N1, *turn(1.5, "n1", 1)], ""),
+        (monotonic_tokens, [*N1, *turn(1.2, "n2", 2), *turn(1.8, "n1", 1)], "n1 began a turn with token 1"),
         (monotonic_tokens, [*N1, *RESTART, *turn(0.9, "n1", 1)], ""),
         (monotonic_tokens, [*N1, *RESTART, *turn(0.9, "n1", 2)], ""),
         (monotonic_tokens, [*N1, RELEASE, *RESTART, *turn(0.9, "n1", 1)], "n1 released the lock"),
@@ -145,6 +147,23 @@ def test_an_interrupted_write_must_fence_only_if_its_text_was_stored(observed: s
     view = SimpleNamespace(history=history)
     assert (fencing.check(view).verdict is Verdict.BROKEN) == is_stale
     assert durable_writes.check(view).verdict is not Verdict.BROKEN
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_holder_may_drop_only_the_reply_to_a_write_from_before_a_crash(restarts: bool) -> None:
+    builder = TraceBuilder((LOCK, "n1", STORE, "ada"), delay=0.001)
+    builder.event("start", "n1", 0.0)
+    builder.message("n1", LOCK, Acquire(0.0), 0.0)
+    builder.message(LOCK, "n1", Granted(1, 0.0), 0.01)
+    builder.message("ada", "n1", Save("x"), 0.02)
+    builder.message("n1", STORE, Write("x", 1, "ada"), 0.022)
+    if restarts:
+        builder.event("crash", "n1", 0.03)
+        builder.event("restart", "n1", 0.04)
+    builder.message("n1", LOCK, Acquire(0.04), 0.04)
+    builder.message(STORE, "n1", Written("ada"), 0.05)
+    run = Run(builder.trace(), History([]), {}, None, discover_types(Server), 0.1, {"n1": Server})
+    assert responsiveness.check(run).verdict is (Verdict.HOLDS if restarts else Verdict.BROKEN)
 
 
 def test_the_diagram_has_a_text_description_of_both_runs() -> None:
