@@ -309,13 +309,14 @@ check("lab08", Controller, seed=seed, size=size)
 #   shard moves. An answered request takes effect at a single instant between its first transmission and its first
 #   reply, and a retry receives the same reply. A read, in which every amount is 0, may instead be executed again.
 # - *Migration completion.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, every shard
-#   is served by its assigned owner, all other servers reply `NotMine`, and no server is still sending `InstallShard`.
+#   is served by its assigned owner, all other servers reply `NotMine` or forward requests to it, and no server is still
+#   sending `InstallShard`.
 # - *Availability during migration.* A server that has learned that it owns a shard, has begun to serve it and still
 #   owns it answers requests for it immediately, even while other shards are migrating or other servers are down. After
 #   a restart, it may first wait for a configuration.
 #
-# Instead of replying `NotMine`, a server may forward the request, so that the client receives the owner's answer. A
-# server that answers for a shard that it knows it owns has begun to serve it, even if it asked another server.
+# Replying `NotMine` is simpler than forwarding, but the choice is not graded. A server that knows that it owns a shard
+# has begun to serve it once it answers a new request for it, even if it asked another server for that answer.
 # </details>
 
 
