@@ -175,8 +175,10 @@ from ds101.labs.lab04 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. The check accepts gaps from 0.5 to
-# 1.5 periods. The first ping may be up to 1.5 periods after the start, so both at once and after one `PERIOD` are fine.
+# *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. The check accepts gaps of up to
+# 1.5 periods, also before the first ping, and it excuses a missing ping for 2.5 periods after that backend's `Result`.
+# The limit is 12 pings to a backend in any five periods, not counting those that you send while handling a `Request`,
+# a `Result`, an `Expire` or a `Retry`.
 #
 # - A backend is *healthy* if a `Pong` from it has arrived in the last two periods. One `Pong` is enough.
 # - It is *dead* if no message from it has arrived for more than five periods, counting from the balancer's start if
@@ -191,11 +193,16 @@ from ds101.labs.lab04 import (
 # That is required if all backends are dead, and it is an error if any backend is healthy. An attempt
 # is *outstanding* until the first of two things happens, even if its backend dies in the meantime:
 #
-# - Its `Result` arrives. Reply with a `Response` that has the same value, in that handler.
-# - Its `Expire` timer fires. Reply with `Failed` in that handler.
+# - Its `Result` arrives. Reply at once with a `Response` that has the same value.
+# - Its `Expire` timer fires. Reply at once with `Failed`.
 #
-# Ignore a `Result` or an `Expire` for an attempt that is not outstanding. You may use timers of your own instead of
-# `Expire`, as long as each attempt times out after exactly `TIMEOUT` seconds and not at the next periodic tick.
+# "At once" means within 5 ms. Send each `Forward` only once, because a backend executes every copy. Ignore a `Result`
+# or an `Expire` for a request that you have answered.
+#
+# You may use timers of your own instead of `Expire`. A timeout may be up to 1.5 periods late, so it can wait for the
+# next round of health checks, and you may ignore a `Result` that arrives after `TIMEOUT` seconds. While a backend is
+# not healthy, you may also ignore its results or let its attempts time out early. Waiting for them serves more clients,
+# but that is not graded.
 #
 # *Round-robin.* The healthy backends take turns. While the same *h* backends are healthy and all others are dead, any
 # *h* consecutive requests must go to *h* different backends.
@@ -398,22 +405,29 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# All other rules of Task 2 apply to every attempt. In particular, ignore a late `Result` of an earlier attempt, even if
-# the request is still unanswered. Your `start` and `accept` should do their own part and call `super().start()` and
-# `super().accept(request, client)` for the rest.
+# All other rules of Task 2 apply to every attempt. Your `start` and `accept` should do their own part and call
+# `super().start()` and `super().accept(request, client)` for the rest.
+#
+# If a late `Result` of an earlier attempt arrives while the request is still unanswered, you may ignore it, which is
+# simplest, or use it for the `Response`. If you use it, make no further attempt. An attempt that is still outstanding
+# may then stop counting as load at once, or when it ends.
 #
 # *Retry budget.* Keep one token bucket for all requests.
 #
-# - It starts with `MAX_TOKENS` tokens. Each `Request` adds one token when it arrives, even if it fails at once, but the
-#   bucket never holds more than `MAX_TOKENS`.
+# - It starts with `MAX_TOKENS` tokens. Each `Request` adds one token when it arrives, but the bucket never holds more
+#   than `MAX_TOKENS`. For a request that fails at once, the token is optional.
 # - When attempt *k* times out, decide in that handler. If *k* is less than `MAX_ATTEMPTS` and the bucket holds at least
 #   `RETRY_COST` tokens, remove that many and schedule a retry. Otherwise, reply with `Failed` and remove nothing.
+# - You may instead both check the bucket and remove the tokens when the wait is over. You may also refund the tokens
+#   for a retry that is never sent.
 #
 # *Exponential backoff with jitter.* After attempt *k*, the limit of the wait is
-# `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))`. Draw each new wait uniformly at random between half of that limit and
-# the whole limit. This is known as *equal jitter*, and the check accepts neither full nor decorrelated jitter. When the
-# wait is over, choose a backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy
-# at that moment, reply with `Failed`. The tokens are not refunded.
+# `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))`. Draw each wait at random from a range that ends at that limit and
+# covers at least a tenth of it. The usual choices are *equal jitter*, which begins at half of the limit, and *full
+# jitter*, which begins at zero. Decorrelated jitter exceeds the limit. If a timeout is late or early, the wait counts
+# from the moment when you set a timer that has the request's `id`, such as `Retry`. When the wait is over, choose a
+# backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy at that moment, reply
+# with `Failed`.
 #
 # *Recovery from a retry storm.* Two backends need 200 ms per request, and six requests arrive per second, so they are
 # 60% busy. Then both stall for 3 s: they answer pings and add requests to their queues, but begin no work. Every
@@ -471,8 +485,8 @@ check("lab04", Retrying, seed=seed, size=size)
 # %% [markdown]
 # <details><summary>Hint 1</summary>
 #
-# Try it on paper with `BACKOFF = 0.1` and `MAX_BACKOFF = 0.3`. The waits after attempts 1, 2 and 3 lie between 0.05 and
-# 0.1 s, between 0.1 and 0.2 s, and between 0.15 and 0.3 s.
+# Try it on paper with `BACKOFF = 0.1` and `MAX_BACKOFF = 0.3`. With equal jitter, the waits after attempts 1, 2 and 3
+# lie between 0.05 and 0.1 s, between 0.1 and 0.2 s, and between 0.15 and 0.3 s.
 # </details>
 # <details><summary>Hint 2</summary>
 #

@@ -178,14 +178,6 @@ class Balancer(Balancer):
         if request.id in self.requests:
             self.send(self.peers[0], Forward(request.id, 2, request.key))
 """, "hedged requests"),
-    Technique("lab04", "full jitter", "exponential backoff with jitter", """
-class Retrying(Retrying):
-    def timed_out(self, request_id, attempt):
-        super().timed_out(request_id, attempt)
-        if request_id in self.requests:
-            limit = min(self.MAX_BACKOFF, self.BACKOFF * 2 ** (attempt - 1))
-            self.set_timer(Retry(request_id, attempt + 1), after=(0, limit))
-""", "full jitter"),
     Technique("lab06", "releasing a lease that is still in use", "a holder stops in time", """
 class Holder(Holder):
     def report(self, answer, store):
@@ -230,7 +222,7 @@ class {part}({part}):
 
 # These solutions have no bug, so the lab's rule must be the only failure in their reports.
 BLOCKED = [
-    *(technique for technique in RULED_OUT if technique.name in ("full jitter", "a combiner")),
+    *(technique for technique in RULED_OUT if technique.name == "a combiner"),
     Technique("lab03", "jittered rounds", "probe completeness", """
 class Prober(Prober):
     def probe(self, timer):

@@ -55,8 +55,8 @@ TARGETED = [
         ONE_REPLY,
     ),
     mutant("no budget with one timer: retries are free", SINGLE_TIMER | {PAY: ""}, BUDGET),
+    again("extra attempt", BUDGET),
     again("empty value", TAIL, DISRUPTION),
-    again("one draw per request", BACKOFF),
     again("clamped jitter", BACKOFF),
 ]
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto
+from itertools import product
 from math import inf
 from typing import NamedTuple
 
@@ -41,8 +42,8 @@ USES_HEALTHY = Requirement(
 
 # Attempts
 HANDLED_AT_ONCE = Requirement(
-    "A new request is forwarded or rejected in the handler that receives it.",
-    "Which path through that handler sends nothing? What should the client get if no backend is healthy?",
+    "A new request is forwarded or rejected at once.",
+    "Which path through the handler of Request sends nothing? What should the client get if no backend is healthy?",
 )
 FORWARD_MATCHES = Requirement(
     "A Forward has the ID and the key of its request, and the number of the next attempt, starting at 1.",
@@ -53,16 +54,15 @@ NO_EXTRA_ATTEMPT = Requirement(
     "Which event caused this Forward, and which attempt of the request was outstanding at that moment?",
 )
 EXPIRES_ON_TIME = Requirement(
-    "An attempt without a Result expires exactly TIMEOUT seconds after it was forwarded.",
+    "An attempt without a Result expires TIMEOUT seconds after it was forwarded, or at most 1.5 periods later.",
     "Does each attempt get its own Expire timer, set for `self.TIMEOUT`? Can anything cancel or replace that timer "
     "while the attempt is outstanding?",
 )
 
 # Replies
 RESPONDS_AT_ONCE = Requirement(
-    "When the Result of an outstanding attempt arrives, its client gets a Response at once.",
-    "Why did your handler not accept this Result? Is the attempt still on record, whatever its value and the health "
-    "of its backend?",
+    "When a healthy backend returns the Result of an outstanding attempt, its client gets a Response at once.",
+    "Why did your handler not accept this Result? Is the attempt still on record, whatever its value?",
 )
 SAME_VALUE = Requirement(
     "A Response has the value of the backend's Result.",
@@ -74,13 +74,12 @@ FAILS_AT_ONCE = Requirement(
 )
 ONE_REPLY = Requirement(
     "A request gets only one reply.",
-    "What do your handlers do with a Result that arrives twice or too late, and with an Expire after a Result?",
+    "What do your handlers do with a Result that arrives twice or after Failed, and with an Expire after a Result?",
 )
 REPLY_MATCHES_ATTEMPT = Requirement(
-    "A request gets a Response only for the Result of its outstanding attempt, and no Failed before that attempt "
-    "expires.",
-    "Which event caused this reply? If it was a Result or a timer, which attempt does it belong to, and is that "
-    "attempt still outstanding?",
+    "A request gets no Response before one of its Results, and no Failed while a healthy backend still has time to "
+    "answer.",
+    "Which event caused this reply? If it was a Result or a timer, which request and which attempt does it belong to?",
 )
 KNOWN_REQUEST = Requirement(
     "Apart from pings, the balancer only forwards unanswered requests and replies to their clients.",
@@ -105,10 +104,6 @@ LONGEST_BACKOFF = Requirement(
     "What is your limit after attempts 1, 2 and 3, and do you apply MAX_BACKOFF before or after the jitter? What does "
     "your code do when the wait is over?",
 )
-SHORTEST_BACKOFF = Requirement(
-    "After attempt k times out, the retry waits at least half of `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))` seconds.",
-    "What is your limit after attempts 1, 2 and 3? What is the lowest value that your random draw can return?",
-)
 
 
 # A monitor that follows the balancer's handler runs and compares what each one sends with the rules of the lab.
@@ -116,16 +111,20 @@ SHORTEST_BACKOFF = Requirement(
 # It uses only what the balancer itself has received, so no rule depends on how the network behaved. On real processes,
 # the setting `margin` extends every deadline, because timers may fire late there.
 #
-# An attempt times out when its `Expire` timer fires. If the balancer measures the time in another way, such as with one
-# timer for all attempts, the attempt times out exactly TIMEOUT seconds after it began.
+# An attempt times out when its `Expire` timer fires. If the balancer measures the time in another way, its messages do
+# not always show when an attempt timed out or when a retry was paid for. `monitor_of` therefore tries each `Reading`.
+# Where designs may differ in a load or in the number of tokens, the monitor keeps a lower and an upper bound.
 
 HEALTHY_PERIODS, DEAD_PERIODS = 2, 5
-MIN_PING_GAP, MAX_PING_GAP = 0.5, 1.5  # periods
+MAX_PING_GAP = 1.5  # periods
+MAX_GAP_AFTER_RESULT = 1 + MAX_PING_GAP  # A Result is a sign of life, so it may replace the next ping.
+MAX_PINGS, PING_WINDOW = 12, 5  # The limit on the pings to one backend in this many periods.
+MAX_LATENESS = MAX_PING_GAP  # A timeout may wait for the next round of health checks.
+AT_ONCE = 0.005  # The time in seconds for which a handler may defer its work, as with a message to itself.
+REQUEST_EVENTS = ("Request", "Result", "Expire", "Retry")
 EPSILON = 1e-4  # An allowance for rounding, in seconds.
-PING_RULE = "Every backend, dead or alive, must be pinged every 0.5 to 1.5 periods."
+PING_RULE = "Every backend, dead or alive, must be pinged at least every 1.5 periods."
 HEDGING_RULE = "A request may have only one outstanding attempt, which rules out hedged requests."
-LATE_RESULT_RULE = "Only the Result of an outstanding attempt may lead to a Response."
-TIMEOUT_RULE = "An attempt must end after exactly TIMEOUT seconds, which rules out waiting for a periodic tick."
 PONG_RULE = "A backend with a recent Pong is healthy, however many of its attempts have timed out."
 
 
@@ -150,7 +149,7 @@ class State(Enum):
     DONE = "had already been answered"
 
 
-# The states that a request must leave in the handler that puts it there.
+# The states that a request must leave at once.
 URGENT_STATES = {
     State.NEW: HANDLED_AT_ONCE,
     State.SERVED: RESPONDS_AT_ONCE,
@@ -158,6 +157,22 @@ URGENT_STATES = {
 }
 # The states in which a wrong reply has a more specific cause than a confusion of attempts.
 REPLY_RULES = {State.SERVED: RESPONDS_AT_ONCE, State.DONE: ONE_REPLY}
+
+
+class Reading(NamedTuple):
+    """An assumption about the balancer's design.
+
+    Attributes:
+        shows_timeouts: An attempt can time out in any handler that replies Failed or sets a timer with the request's
+            ID. Otherwise, an attempt without an Expire timer times out exactly TIMEOUT seconds after it began.
+        pays_late: The balancer consults the token bucket at the end of a backoff, instead of at its beginning.
+    """
+
+    shows_timeouts: bool = False
+    pays_late: bool = False
+
+
+DEFAULT_READING = Reading()
 
 
 @dataclass
@@ -170,8 +185,8 @@ class _Request:
     backend: str = ""
     since: float = 0.0  # The time at which the latest attempt began or timed out.
     has_timer: bool = False  # Whether the handler that forwarded the latest attempt also set its Expire timer.
-    value: str = ""
-    share: float | None = None  # The latest backoff, as a share of its limit.
+    results: dict[int, str] = field(default_factory=dict)  # The value of each attempt whose Result has arrived.
+    must_retry: bool = False  # Whether the bucket certainly had enough tokens at the latest timeout.
     budget: str = ""  # The facts that decided whether it may be retried.
     handlers: list[Event] = field(default_factory=list)  # The last events that changed its state, newest first.
 
@@ -184,7 +199,8 @@ class Choice(NamedTuple):
     """The choice of a backend for an attempt.
 
     `healthy` has the number of outstanding attempts of each backend that had to count as healthy, and `load` is that
-    of the chosen one. Choices with the same `epoch` and the same healthy backends had no change of health between them.
+    of the chosen one. An attempt that the balancer may or may not count is included only in `healthy`. Choices with the
+    same `epoch` and the same healthy backends had no change of health between them.
     """
 
     at: float
@@ -205,17 +221,18 @@ def broken_at(at: float, text: str, rule: Requirement, *about: Event | None) -> 
 class Monitor:
     """The first violation of each rule in a run, together with the balancer's choices and backoffs."""
 
-    def __init__(self, run: Run, *, retries: bool = False) -> None:
+    def __init__(self, run: Run, *, retries: bool = False, reading: Reading = DEFAULT_READING) -> None:
         self.violations = Violations[RuleGroup]()
+        self.correct_until = inf  # The time of the first violation.
         self.choices: list[Choice] = []
         self.backoffs = defaultdict[int, list[float]](list)  # By the attempt that timed out, as shares of the limit.
-        self.repeats: list[bool] = []  # For each backoff after a request's first, whether its share was the same again.
         self.reliable_choices: int | None = None  # After this many choices, a violation made the loads uncertain.
         self.timeouts: dict[int, Event] = {}  # For each attempt's number, the last event before such a backoff.
         self.responses = 0
-        self._settings, self._retries = run.settings, retries
+        self._settings, self._retries, self._reading = run.settings, retries, reading
         self._period = run.settings["PERIOD"]
         self._margin = run.settings.get("margin", 0.0) + EPSILON
+        self._lateness = MAX_LATENESS * self._period
         self._backends = [node for node in run.classes if node != BALANCER]
         self._now, self._epoch = 0.0, 0
         self._round: Event | None = None  # The latest event that began a round of health checks, or should have.
@@ -225,12 +242,26 @@ class Monitor:
             for event in run.trace
             if event.kind == "set" and event.type == "Expire" and event.body.keys() >= {"id", "attempt"}
         }
+        self._scheduled = defaultdict[str | None, list[object]](list)  # The IDs in the timers that each handler set.
+        for event in run.trace:
+            if event.kind == "set" and event.node == BALANCER and "id" in event.body:
+                self._scheduled[event.cause].append(event.body["id"])
+        self._sent_at = defaultdict[int | str, list[float]](list)  # By a Forward's ID or another message's receiver.
+        for event in run.trace:
+            if event.kind == "send" and event.node == BALANCER:
+                self._sent_at[event.body["id"] if event.type == "Forward" else event.dst].append(event.at)
         for trigger, sends in _handler_runs(run):
             self._now = trigger.at
-            for overdue in self._overdue(sends):
-                if "margin" in run.settings:
-                    return  # Real timers are late, so the order of this timeout and the next events is unknown.
-                self._time_out(overdue, at=self._deadline(overdue))
+            self._failed = {send.dst for send in sends if send.type == "Failed"}  # The clients of this handler.
+            if reading.shows_timeouts:
+                for abandoned in self._abandoned(trigger, sends):
+                    abandoned.changed_by(trigger)
+                    self._time_out(abandoned, at=self._now)
+            else:
+                for overdue in self._overdue():
+                    if "margin" in run.settings:
+                        return  # Real timers are late, so the order of this timeout and the next events is unknown.
+                    self._time_out(overdue, at=self._deadline(overdue))
             self._check_deadlines()
             request = self._receive(trigger)
             if request:
@@ -239,7 +270,7 @@ class Monitor:
                 self._check_send(send, trigger)
             if trigger.kind in ("start", "restart") or trigger.type == "Probe":
                 self._round = trigger
-            if request and request.state in URGENT_STATES:
+            if request and request.state in URGENT_STATES and not self._is_deferred(request):
                 problem = f"request {request.id} {request.state.value}, but n1 sent nothing for it.{request.budget}"
                 requirement = WITHIN_BUDGET if request.budget else URGENT_STATES[request.state]
                 self._report(RuleGroup.REPLY, requirement, problem, *request.handlers)
@@ -249,6 +280,7 @@ class Monitor:
 
     def _report(self, rule: RuleGroup, requirement: Requirement, text: str, *about: Event | None) -> None:
         self.violations.setdefault(rule, broken_at(self._now, text, requirement, *about))
+        self.correct_until = min(self.correct_until, self._now)
         if rule in (RuleGroup.REPLY, RuleGroup.BUDGET) and self.reliable_choices is None:
             self.reliable_choices = len(self.choices)
 
@@ -257,10 +289,13 @@ class Monitor:
         self._by_client: dict[str, _Request] = {}
         self._started = self._now if running else inf
         self._pinged: dict[str, float] = {}
+        self._limited_pings = defaultdict[str, list[float]](list)  # The times of those that count toward MAX_PINGS.
+        self._served = dict.fromkeys(self._backends, -inf)  # The time of each backend's latest Result.
+        self._superseded: dict[int, _Request] = {}  # Those that were answered during an attempt, by an earlier one.
         self._ponged = dict.fromkeys(self._backends, -inf)
         self._pongs: dict[str, Event] = {}  # The latest one from each backend.
         self._heard = dict.fromkeys(self._backends, self._now)
-        self._tokens = self._settings.get("MAX_TOKENS", 0)
+        self._min_tokens = self._max_tokens = self._capacity = self._settings.get("MAX_TOKENS", 0)
 
     def _finish(self, request: _Request) -> None:
         request.state = State.DONE
@@ -272,28 +307,54 @@ class Monitor:
     def _deadline(self, request: _Request) -> float:
         return float(request.since + self._settings["TIMEOUT"])
 
-    def _overdue(self, sends: list[Event]) -> list[_Request]:
+    def _is_deferred(self, request: _Request) -> bool:
+        """Return whether another handler is about to forward or answer a request."""
+        times = [*self._sent_at[request.id], *self._sent_at[request.client]]
+        return any(self._now <= at <= self._now + AT_ONCE + self._margin for at in times)
+
+    def _is_overdue(self, request: _Request) -> bool:
+        return self._deadline(request) <= self._now + EPSILON
+
+    def _may_abandon(self, request: _Request) -> bool:
+        """Return whether the balancer may give up on the outstanding attempt."""
+        return self._is_overdue(request) or request.backend not in self._healthy(self._now)
+
+    def _abandoned(self, trigger: Event, sends: list[Event]) -> list[_Request]:
+        """Return the requests whose attempts a handler visibly ends, beginning with those that it will retry."""
+        forwarded = [send.body["id"] for send in sends if send.type == "Forward"]
+        scheduled = self._scheduled[trigger.id]
+        ended = [
+            request
+            for request in self._pending.values()
+            if request.state is State.OUTSTANDING
+            and (request.client in self._failed or request.id in scheduled)
+            and request.id not in forwarded
+            and self._may_abandon(request)
+        ]
+        return sorted(ended, key=lambda request: request.client in self._failed)
+
+    def _overdue(self) -> list[_Request]:
         """Return the requests whose attempts have timed out without an Expire timer, starting with the earliest."""
-        failed = {send.dst for send in sends if send.type == "Failed"}
         overdue = []
         for request in self._pending.values():
             if request.state is State.OUTSTANDING and not request.has_timer:
                 # Rounding can make the balancer's own deadline slightly earlier, which shows in its reply.
-                allowance = EPSILON if request.client in failed else 0.0
+                allowance = EPSILON if request.client in self._failed else 0.0
                 if self._deadline(request) <= self._now + allowance:
                     overdue.append(request)
         return sorted(overdue, key=self._deadline)
 
     def _check_deadlines(self) -> None:
         for backend in self._backends:
-            if (
-                gap := self._now - self._pinged.get(backend, self._started)
-            ) > MAX_PING_GAP * self._period + self._margin:
+            gap = self._now - self._pinged.get(backend, self._started)
+            is_serving = self._now - self._served[backend] <= MAX_GAP_AFTER_RESULT * self._period + self._margin
+            if gap > MAX_PING_GAP * self._period + self._margin and not is_serving:
                 problem = f"n1 had not pinged {backend} for {gap / self._period:.1f} periods."
                 self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{PING_RULE}", self._round)
         for request in self._pending.values():
             waited = self._now - request.since - self._margin
-            if request.state is State.OUTSTANDING and waited > (timeout := self._settings["TIMEOUT"]):
+            timeout = self._settings["TIMEOUT"]
+            if request.state is State.OUTSTANDING and waited > timeout + self._lateness:
                 timer = f"Expire({request.id}, {request.attempt})"
                 self._report(
                     RuleGroup.REPLY,
@@ -301,12 +362,10 @@ class Monitor:
                     f"{timer} had not fired, although its TIMEOUT of {timeout:g} s had passed.",
                     *request.handlers,
                 )
-            elif request.state is State.EXHAUSTED and waited > 0:
+            elif request.state is State.EXHAUSTED and waited > AT_ONCE:
                 problem = f"request {request.id} had timed out at {request.since:.3f} s, but n1 had not replied Failed."
-                if request.budget:
-                    self._report(RuleGroup.REPLY, WITHIN_BUDGET, f"{problem}{request.budget}", *request.handlers)
-                else:
-                    self._report(RuleGroup.REPLY, EXPIRES_ON_TIME, f"{problem}\n{TIMEOUT_RULE}", *request.handlers)
+                requirement = WITHIN_BUDGET if request.budget else EXPIRES_ON_TIME
+                self._report(RuleGroup.REPLY, requirement, f"{problem}{request.budget}", *request.handlers)
             elif request.state is State.WAITING and waited > (limit := self._backoff_limit(request)):
                 self._report(
                     RuleGroup.BACKOFF,
@@ -323,7 +382,9 @@ class Monitor:
         elif event.src == BALANCER:  # A message to itself tells the balancer nothing about a client or a backend.
             return None
         elif event.type == "Request":
-            self._tokens = min(self._tokens + 1, self._settings.get("MAX_TOKENS", 0))
+            self._max_tokens = min(self._max_tokens + 1, self._capacity)
+            if event.src not in self._failed:  # A request that is rejected at once need not earn a token.
+                self._min_tokens = min(self._min_tokens + 1, self._capacity)
             new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(
                 **event.body, client=event.src
             )
@@ -335,10 +396,15 @@ class Monitor:
             self._ponged[event.src] = self._now
             self._pongs[event.src] = event
         request = self._pending.get(event.body["id"]) if event.type in ("Result", "Expire") else None
+        if event.type == "Result":
+            self._served[event.src] = self._now
+            if recipient := request or self._superseded.get(event.body["id"]):
+                recipient.results[event.body["attempt"]] = event.body["value"]
         if request is None or (request.state, request.attempt) != (State.OUTSTANDING, event.body["attempt"]):
             return None
         if event.type == "Result":
-            request.state, request.value = State.SERVED, event.body["value"]
+            if not self._may_abandon(request):  # Otherwise, the balancer may treat the Result as lost.
+                request.state = State.SERVED
         elif request.has_timer:
             self._time_out(request, at=self._now)
         else:
@@ -346,32 +412,65 @@ class Monitor:
         return request
 
     def _time_out(self, request: _Request, at: float) -> None:
-        if (waited := at - request.since) < (timeout := self._settings["TIMEOUT"]) - EPSILON:
+        if not self._may_abandon(request):
             self._report(
                 RuleGroup.REPLY,
                 EXPIRES_ON_TIME,
-                f"request {request.id} expired after {waited:.3f} s, but TIMEOUT is {timeout:g} s.",
+                f"request {request.id} expired after {at - request.since:.3f} s, "
+                f"but TIMEOUT is {self._settings['TIMEOUT']:g} s.",
                 *request.handlers,
             )
         request.state, request.since = State.EXHAUSTED, at
-        if self._retries:
-            attempts, cost, capacity = (self._settings[name] for name in ("MAX_ATTEMPTS", "RETRY_COST", "MAX_TOKENS"))
-            request.budget = (
-                f"\nWhen attempt {request.attempt} of at most {attempts} timed out, the bucket should have held "
-                f"{self._tokens} of {capacity} tokens, and a retry costs {cost}."
-            )
-            if request.attempt < attempts and self._tokens >= cost:
-                request.state = State.WAITING
-                self._tokens -= cost
+        if not self._retries:
+            return
+        attempts, cost = self._settings["MAX_ATTEMPTS"], self._settings["RETRY_COST"]
+        self._note_budget(request, f"When attempt {request.attempt} of at most {attempts} timed out")
+        gives_up = request.client in self._failed and self._now - at <= EPSILON
+        request.must_retry = self._min_tokens >= cost
+        if request.attempt >= attempts or (gives_up and not request.must_retry):
+            return
+        if self._reading.pays_late:
+            request.state = State.WAITING
+        elif self._max_tokens >= cost:
+            request.state = State.WAITING
+            self._pay()
+
+    def _note_budget(self, request: _Request, moment: str) -> None:
+        """Record the state of the token bucket for the reports about a request."""
+        low, high, cost = self._min_tokens, self._max_tokens, self._settings["RETRY_COST"]
+        tokens = f"{low} of {self._capacity}" if low == high else f"between {low} and {high}"
+        request.budget = f"\n{moment}, the bucket should have held {tokens} tokens, and a retry costs {cost}."
+
+    def _pay(self) -> None:
+        self._min_tokens = max(0, self._min_tokens - self._settings["RETRY_COST"])
+        self._max_tokens -= self._settings["RETRY_COST"]
+
+    def _loads(self) -> tuple[Counter[str], Counter[str]]:
+        """Return the lowest and the highest load that the balancer may have counted for each backend."""
+        outstanding = [request for request in self._pending.values() if request.state is State.OUTSTANDING]
+        certain = [
+            request
+            for request in outstanding
+            if request.attempt not in request.results and (request.has_timer or not self._is_overdue(request))
+        ]
+        # A backend keeps working on an attempt whose request has been answered, so that attempt may still count.
+        self._superseded = {
+            request.id: request
+            for request in self._superseded.values()
+            if request.attempt not in request.results
+            and self._now <= self._deadline(request) + self._lateness + self._margin
+        }
+        ending = [request for request in self._pending.values() if request.state in (State.SERVED, State.EXHAUSTED)]
+        possible = [*outstanding, *ending, *self._superseded.values()]
+        return Counter(request.backend for request in certain), Counter(request.backend for request in possible)
 
     def _healthy(self, at: float) -> list[str]:
         return [node for node in self._backends if at - self._ponged[node] < HEALTHY_PERIODS * self._period - EPSILON]
 
     def _check_send(self, send: Event, trigger: Event) -> None:
         if send.type == "Ping":
-            if (gap := self._now - self._pinged.get(send.dst, -inf)) < MIN_PING_GAP * self._period - EPSILON:
-                problem = f"n1 pinged {send.dst} again after only {gap / self._period:.2f} periods."
-                self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{PING_RULE}", send, self._round)
+            if trigger.type not in REQUEST_EVENTS:  # The number of requests already limits the pings that they cause.
+                self._check_ping_rate(send)
             self._pinged[send.dst] = self._now
             self._round = trigger
             return
@@ -392,7 +491,21 @@ class Monitor:
             self._check_reply(request, send)
             self._finish(request)
 
+    def _check_ping_rate(self, ping: Event) -> None:
+        times = self._limited_pings[ping.dst]
+        times.append(self._now)
+        if len(times) > MAX_PINGS and (periods := (self._now - times[-1 - MAX_PINGS]) / self._period) < PING_WINDOW:
+            problem = f"n1 had pinged {ping.dst} {MAX_PINGS + 1} times in {periods:.2f} periods."
+            limit = f"The limit is {MAX_PINGS} pings in {PING_WINDOW} periods."
+            self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{limit}", ping, self._round)
+
     def _check_forward(self, request: _Request, send: Event) -> None:
+        if request.state is State.WAITING and self._reading.pays_late:
+            if self._max_tokens >= self._settings["RETRY_COST"]:
+                self._pay()
+            else:
+                request.state = State.EXHAUSTED
+                self._note_budget(request, "When its backoff ended")
         if request.state not in (State.NEW, State.WAITING):
             rule = RuleGroup.BUDGET if self._retries and request.state is State.EXHAUSTED else RuleGroup.REPLY
             requirement = WITHIN_BUDGET if rule is RuleGroup.BUDGET else NO_EXTRA_ATTEMPT
@@ -415,18 +528,7 @@ class Monitor:
                 send,
             )
         if request.state is State.WAITING:
-            waited = self._now - request.since
-            limit = self._backoff_limit(request)
             self._record_backoff(request)
-            if waited < limit / 2 - EPSILON:
-                self._report(
-                    RuleGroup.BACKOFF,
-                    SHORTEST_BACKOFF,
-                    f"n1 retried request {request.id} only {waited:.3f} s after attempt {request.attempt} timed out. "
-                    f"That backoff must be between {limit / 2:g} and {limit:g} s.\nThis rules out full jitter.",
-                    send,
-                    *request.handlers,
-                )
         dead = [
             node
             for node in self._backends
@@ -441,12 +543,12 @@ class Monitor:
                 send,
                 self._pongs.get(send.dst),
             )
-        busy = [other.backend for other in self._pending.values() if other.state is State.OUTSTANDING]
-        healthy = {node: busy.count(node) for node in self._healthy(send.at)}
+        lowest, highest = self._loads()
+        healthy = {node: highest[node] for node in self._healthy(send.at)}
         is_ambiguous = len(healthy) + len(dead) < len(self._backends)
         self._epoch += is_ambiguous
         self.choices.append(
-            Choice(self._now, request.id, request.key, send.dst, busy.count(send.dst), healthy, self._epoch, send)
+            Choice(self._now, request.id, request.key, send.dst, lowest[send.dst], healthy, self._epoch, send)
         )
         self._epoch += is_ambiguous
         request.state, request.since, request.budget = State.OUTSTANDING, self._now, ""
@@ -457,41 +559,75 @@ class Monitor:
         share = (self._now - request.since) / self._backoff_limit(request)
         self.backoffs[request.attempt].append(share)
         self.timeouts[request.attempt] = request.handlers[0]
-        if request.share is not None:
-            self.repeats.append(abs(share - request.share) < 0.001)
-        request.share = share
 
     def _check_reply(self, request: _Request, send: Event) -> None:
         problem = f"n1 replied {send.type} to request {request.id}"
-        if (send.type, request.state) == ("Response", State.SERVED):
-            self.responses += 1
-            if send.body["value"] != request.value:
-                self._report(
-                    RuleGroup.REPLY,
-                    SAME_VALUE,
-                    f"{problem} with {send.body['value']!r} instead of {request.value!r}.",
-                    send,
-                )
+        if send.type == "Response" and request.results and request.state is not State.DONE:
+            self._check_response(request, send)
         elif send.type != "Failed" or request.state not in (State.NEW, State.WAITING, State.EXHAUSTED):
-            note = f"\n{LATE_RESULT_RULE}" if send.type == "Response" else ""
             requirement = REPLY_RULES.get(request.state, REPLY_MATCHES_ATTEMPT)
             self._report(
-                RuleGroup.REPLY, requirement, f"{problem}, which {request.state.value}.{note}", send, *request.handlers
+                RuleGroup.REPLY, requirement, f"{problem}, which {request.state.value}.", send, *request.handlers
             )
-        elif request.state is State.WAITING and self._now - request.since < self._backoff_limit(request) / 2 - EPSILON:
+        elif request.state is not State.EXHAUSTED:
+            self._check_rejection(request, send)
+        if request.state is State.WAITING and not self._reading.pays_late:
+            # The retry will never be sent, so its tokens may be refunded.
+            self._max_tokens = min(self._max_tokens + self._settings["RETRY_COST"], self._capacity)
+
+    def _check_response(self, request: _Request, send: Event) -> None:
+        """Check a Response. Requests only read data, so the Result of any attempt is a valid answer."""
+        self.responses += 1
+        if request.state is State.OUTSTANDING and request.attempt not in request.results:
+            self._superseded[request.id] = request
+        values = list(request.results.values())
+        if send.body["value"] not in values:
             self._report(
-                RuleGroup.BUDGET,
-                USES_BUDGET,
-                f"{problem}, which {request.state.value}.{request.budget}",
+                RuleGroup.REPLY,
+                SAME_VALUE,
+                f"n1 replied Response to request {request.id} with {send.body['value']!r} instead of {values[-1]!r}.",
                 send,
-                *request.handlers,
             )
-        elif request.state is not State.EXHAUSTED and (healthy := self._healthy(send.at)):
+
+    def _check_rejection(self, request: _Request, send: Event) -> None:
+        """Check a Failed that takes the place of a first attempt or of a retry."""
+        problem = f"n1 replied Failed to request {request.id}"
+        is_retry = request.state is State.WAITING
+        if is_retry and not request.must_retry and self._now - request.since <= AT_ONCE + self._margin:
+            return  # The balancer had too few tokens, and deferred its reply.
+        has_waited = is_retry and self._now - request.since > EPSILON
+        lacks_tokens = is_retry and self._reading.pays_late and self._min_tokens < self._settings["RETRY_COST"]
+        healthy = self._healthy(send.at)
+        if lacks_tokens or not healthy:
+            if has_waited:
+                self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
+            if is_retry and self._reading.pays_late and not healthy:  # It may have paid before it chose a backend.
+                self._min_tokens = max(0, self._min_tokens - self._settings["RETRY_COST"])
+        elif is_retry and not has_waited:
+            problem += f", which {request.state.value}.{request.budget}"
+            self._report(RuleGroup.BUDGET, USES_BUDGET, problem, send, *request.handlers)
+        else:
             age = (self._now - self._ponged[healthy[0]]) / self._period
             problem += f", although {healthy[0]}'s Pong was only {age:.1f} periods old."
             self._report(RuleGroup.AVAILABILITY, USES_HEALTHY, f"{problem}\n{PONG_RULE}", send, self._pongs[healthy[0]])
-        elif request.state is State.WAITING:
-            self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
+
+
+def monitor_of(run: Run, *, retries: bool = False) -> Monitor:
+    """Return the monitor whose reading fits the run best. No other reading can add a group of broken rules."""
+    best = Monitor(run, retries=retries)
+    uses_expire = any(event.kind == "set" and event.type == "Expire" for event in run.trace)
+    for shows_timeouts, pays_late in product((False, True), (False, True) if retries else (False,)):
+        reading = Reading(shows_timeouts, pays_late)
+        # Late timeouts can fit the default reading by chance, which would distort the loads and the backoffs.
+        is_preferred = shows_timeouts and not uses_expire
+        if reading == DEFAULT_READING or not (best.violations or is_preferred):
+            continue
+        monitor = Monitor(run, retries=retries, reading=reading)
+        is_better = monitor.correct_until > best.correct_until
+        is_as_good = monitor.correct_until == best.correct_until and "margin" not in run.settings
+        if monitor.violations.keys() <= best.violations.keys() and (is_better or (is_as_good and is_preferred)):
+            best = monitor
+    return best
 
 
 def _handler_runs(run: Run) -> Iterator[tuple[Event, list[Event]]]:

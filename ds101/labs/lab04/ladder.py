@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from itertools import pairwise
 from math import inf
 from typing import Any, NoReturn
 
 from ds101.event import TRIGGERS, Event
-from ds101.labs.lab04.analysis import DEAD_PERIODS, EPSILON, MAX_PING_GAP, MIN_PING_GAP
+from ds101.labs.lab04.analysis import DEAD_PERIODS, EPSILON, MAX_LATENESS, MAX_PING_GAP, MAX_PINGS, PING_WINDOW
 from ds101.labs.lab04.given import Failed, Forward, Ping, Pong, Request, Response, Result
 from ds101.labs.lab04.harness import BALANCER, behind
 from ds101.labs.ladders import Example, Ladder, Sent
@@ -21,6 +21,7 @@ BACKENDS = ("n2", "n3", "n4")
 MANY_BACKENDS = tuple(f"n{number}" for number in range(2, 10))
 PERIOD, TIMEOUT, BACKOFF, MAX_BACKOFF, MAX_ATTEMPTS = 0.4, 1.2, 0.25, 1.0, 5
 SLACK = 0.05  # seconds
+LATENESS = MAX_LATENESS * PERIOD  # The time by which a timeout may be late.
 NEVER = 1000.0  # A service time, in seconds, that outlasts every step.
 SETTINGS = {
     "PERIOD": PERIOD,
@@ -48,6 +49,22 @@ def _await_death(example: Example, *backends: str) -> None:
     example.crash(*backends)
     example.world.wait(DEAD_PERIODS * PERIOD + SLACK)
     example.note(f"More than {DEAD_PERIODS} periods pass.")
+
+
+def _allow_late_timeouts(example: Example, is_done: Callable[[], bool], timeouts: int = 1) -> None:
+    """Keep waiting for a balancer that notices its timeouts only at a periodic tick."""
+    deadline = example.world.now + timeouts * LATENESS
+    while not is_done() and example.world.now < deadline:
+        example.world.wait(SLACK)
+
+
+def _await_failures(example: Example, *numbers: int, timeouts: int = 1) -> None:
+    """Allow extra time until these requests, which are due to fail, have failed."""
+
+    def have_failed() -> bool:
+        return all(example.sent(Failed, receiver=f"c{number}") for number in numbers)
+
+    _allow_late_timeouts(example, have_failed, timeouts)
 
 
 def _attempts(example: Example, number: int) -> list[Sent[Forward]]:
@@ -169,10 +186,10 @@ def pings(example: Example) -> None:
             if after - before > MAX_PING_GAP * PERIOD + EPSILON:
                 message = f"n1 did not ping {backend} for {after - before:.2f} s, {setting}."
                 example.fail(message, about=_last_round(example, before + MAX_PING_GAP * PERIOD))
-        for first, second in pairwise(sent):
-            gap = second.at - first.at
-            message = f"n1 pinged {backend} twice within {gap:.2f} s, {setting}."
-            example.require(gap >= MIN_PING_GAP * PERIOD - EPSILON, message, about=[second, first])
+        for first, last in zip(sent, sent[MAX_PINGS:], strict=False):
+            duration = last.at - first.at
+            message = f"n1 pinged {backend} {MAX_PINGS + 1} times within {duration:.2f} s, {setting}."
+            example.require(duration >= PING_WINDOW * PERIOD, message, about=[last, first])
 
 
 @BALANCER_LADDER.step
@@ -211,6 +228,7 @@ def times_out(example: Example) -> None:
     example.wait(TIMEOUT - SLACK)
     _expect_replies(example, 1)
     example.wait(2 * SLACK)
+    _await_failures(example, 1)
     _expect_replies(example, 1, Failed())
 
 
@@ -226,6 +244,7 @@ def replies_once(example: Example) -> None:
     _finish(example, first)
     _finish(example, first)
     example.wait(TIMEOUT + SLACK)
+    _await_failures(example, 2)
     _expect_replies(example, 1, Response("page 1"))
     _finish(example, second)
     _expect_replies(example, 2, Failed())
@@ -336,6 +355,7 @@ def forgets_expired_attempts(example: Example) -> None:
         if attempt.receiver != "n2":
             _finish(example, attempt)
     example.world.wait(TIMEOUT + SLACK)
+    _await_failures(example, *(attempt.message.id for attempt in outstanding if attempt.receiver == "n2"))
     example.note("Both attempts at n2 time out.")
     outstanding.clear()
     _add_load(example, outstanding, (7, 8, 9))
@@ -354,6 +374,7 @@ def ends_attempts_once(example: Example) -> None:
     _add_load(example, attempts, (1, 2, 3))
     _finish(example, attempts[0])
     example.world.wait(TIMEOUT + SLACK)
+    _await_failures(example, 2, 3)
     example.note("The other two attempts time out. Then two copies of a late Result arrive.")
     _finish(example, attempts[1])
     _finish(example, attempts[1])
@@ -384,9 +405,19 @@ def _scheduling_of(example: Example, retry: Sent[Forward]) -> Event | None:
     return events.get(trigger.cause) if trigger and trigger.kind == "fire" and trigger.type != "Expire" else trigger
 
 
-def _await_last_timeout(example: Example) -> None:
+def _backoff_before(example: Example, retry: Sent[Forward], previous: Sent[Forward]) -> float:
+    """Return the wait before a retry. After a late timeout, it begins when the request's timer is set."""
+    began = previous.at + TIMEOUT
+    timer = _scheduling_of(example, retry)
+    if timer and timer.kind == "set" and "id" in timer.body and began < timer.at <= began + LATENESS + EPSILON:
+        began = timer.at
+    return retry.at - began
+
+
+def _await_last_timeout(example: Example, *numbers: int) -> None:
     example.note(f"No Result arrives. MAX_ATTEMPTS is {MAX_ATTEMPTS}, and the bucket has enough tokens.")
     example.wait(MAX_ATTEMPTS * (TIMEOUT + MAX_BACKOFF) + SLACK)
+    _await_failures(example, *numbers, timeouts=MAX_ATTEMPTS)
 
 
 @RETRYING_LADDER.step
@@ -409,6 +440,7 @@ def retries(example: Example) -> None:
     _request(example, 1)
     example.note(f"No Result arrives. BACKOFF is {BACKOFF:g} s.")
     example.wait(TIMEOUT + BACKOFF + SLACK)
+    _allow_late_timeouts(example, lambda: len(_attempts(example, 1)) > 1)
     _finish(example, _expect_attempts(example, 1, 2)[1])
     _expect_replies(example, 1, Response("page 1"))
 
@@ -421,7 +453,7 @@ def gives_up(example: Example) -> None:
     """
     _await_pongs(example)
     _request(example, 1)
-    _await_last_timeout(example)
+    _await_last_timeout(example, 1)
     _expect_attempts(example, 1, MAX_ATTEMPTS)
     attempts = _attempts(example, 1)
     for extra in attempts[MAX_ATTEMPTS:]:
@@ -435,32 +467,48 @@ def backs_off(example: Example) -> None:
     """Back off exponentially, with jitter.
 
     After attempt k, the limit is `min(self.MAX_BACKOFF, self.BACKOFF * 2 ** (k - 1))`. Draw each wait with
-    `self.random.uniform`, between half of that limit and the whole limit.
+    `self.random.uniform`, for example between half of that limit and the whole limit.
     """
     _await_pongs(example)
     numbers = [_request(example, number).message.id for number in range(1, 7)]
-    _await_last_timeout(example)
+    _await_last_timeout(example, *numbers)
     example.note(f"BACKOFF is {BACKOFF:g} s, and MAX_BACKOFF is {MAX_BACKOFF:g} s.")
     attempts = [_expect_attempts(example, number, MAX_ATTEMPTS) for number in numbers]
+    longest = 0.0
     for k in range(1, MAX_ATTEMPTS):
-        waits = [each[k].at - each[k - 1].at - TIMEOUT for each in attempts]
+        waits = [_backoff_before(example, each[k], each[k - 1]) for each in attempts]
+        longest = max(longest, *waits)
         example.note(f"After attempt {k}, the requests wait {join_names([f'{wait:.3f}' for wait in waits])} s.")
         limit = min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))
-        allowed = f"between {limit / 2:g} and {limit:g} s"
+        allowed = f"between 0 and {limit:g} s"
         for wait, sent in zip(waits, attempts, strict=True):
-            if not limit / 2 - EPSILON <= wait <= limit + EPSILON:
+            if not -EPSILON <= wait <= limit + EPSILON:
                 message = f"After attempt {k}, n1 waited {wait:.3f} s. The wait should have been {allowed}."
                 example.fail(message, about=[_scheduling_of(example, sent[k]), sent[k]])
         if max(waits) - min(waits) <= EPSILON:
             message = f"The waits after attempt {k} were all equal to {waits[0]:.3f} s. They should have been random."
             example.fail(message, about=_scheduling_of(example, attempts[-1][k]))
-        ends = [index for index, wait in enumerate(waits) if min(limit - wait, wait - limit / 2) < EPSILON]
+        ends = [index for index, wait in enumerate(waits) if min(limit - wait, abs(wait - limit / 2)) < EPSILON]
         if len(ends) > len(waits) / 2:
             message = f"{len(ends)} of {len(waits)} waits were exactly at an end of their range."
             example.fail(
-                f"{message} They should have been spread {allowed}.",
+                f"{message} They should have been spread at random.",
                 about=_scheduling_of(example, attempts[ends[0]][k]),
             )
+    if longest <= BACKOFF + EPSILON:
+        message = f"No wait was longer than BACKOFF. The waits should have grown toward {MAX_BACKOFF:g} s."
+        example.fail(message, about=_scheduling_of(example, attempts[-1][-1]))
+
+
+def _await_decisions(example: Example, numbers: tuple[int, ...], retries: int) -> None:
+    """Allow extra time until this many of the requests have been retried, and the last of the others has failed."""
+
+    def is_decided() -> bool:
+        others = [number for number in numbers if len(_attempts(example, number)) == 1]
+        has_failed = not others or bool(example.sent(Failed, receiver=f"c{others[-1]}"))
+        return len(numbers) - len(others) >= retries and has_failed
+
+    _allow_late_timeouts(example, is_decided)
 
 
 @RETRYING_LADDER.step
@@ -476,19 +524,21 @@ def keeps_budget(example: Example) -> None:
         for number in numbers:
             _request(example, number)
         example.world.wait(TIMEOUT + BACKOFF + SLACK)
+        affordable = tokens // 3
+        _await_decisions(example, numbers, affordable)
         example.note("All three attempts time out. MAX_TOKENS is 6, and RETRY_COST is 3.")
         retried = [retry for number in numbers for retry in _attempts(example, number)[1:]]
-        affordable = tokens // 3
         message = f"n1 retried {len(retried)} of 3 requests. "
         message += f"It should have had {tokens} tokens, enough for {affordable}."
         for extra in retried[affordable:]:
             example.fail(message, about=[_scheduling_of(example, extra), extra])
+        others = [number for number in numbers if len(_attempts(example, number)) == 1]
         if len(retried) < affordable:
-            neglected = next(number for number in numbers if len(_attempts(example, number)) == 1)
+            neglected = others[0]
             example.fail(
                 message, about=[example.sent(Failed, receiver=f"c{neglected}")[:1], _handlers(example, neglected)]
             )
-        _expect_replies(example, numbers[-1], Failed())
+        _expect_replies(example, others[-1], Failed())
         for retry in retried:
             _finish(example, retry)
 

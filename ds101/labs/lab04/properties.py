@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect
 from collections import Counter
 from itertools import groupby
 from math import sqrt
@@ -9,7 +10,15 @@ from math import sqrt
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
 from ds101.event import Event
 from ds101.labs.lab04 import analysis
-from ds101.labs.lab04.analysis import Choice, Monitor, RuleGroup, broken_at, last_steps, without_health_checks
+from ds101.labs.lab04.analysis import (
+    Choice,
+    Monitor,
+    RuleGroup,
+    broken_at,
+    last_steps,
+    monitor_of,
+    without_health_checks,
+)
 from ds101.labs.lab04.given import Response
 from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
@@ -58,7 +67,7 @@ def verdict(monitor: Monitor, *rules: RuleGroup) -> CheckResult:
     "lab04",
     points=3,
     title="exactly one reply",
-    hint="What do your handlers do with a Result that arrives twice or too late, and with an Expire after a Result?",
+    hint="What do your handlers do with a Result that arrives twice or after Failed, and with a late Expire?",
     needs=("Balancer",),
     stages=HEALTH_STAGES,
     liveness=True,
@@ -68,7 +77,7 @@ def one_reply(run: Run) -> CheckResult:
     """A request is forwarded at most once and gets exactly one reply: a Response as soon as its Result arrives, or
     Failed if it cannot be forwarded or times out after TIMEOUT seconds.
     """
-    return verdict(run.analysis(Monitor), RuleGroup.REPLY)
+    return verdict(run.analysis(monitor_of), RuleGroup.REPLY)
 
 
 @property_of(
@@ -83,7 +92,7 @@ def one_reply(run: Run) -> CheckResult:
 )
 def health_checks(run: Run) -> CheckResult:
     """Every backend is pinged once per period, and none gets a request after more than five periods of silence."""
-    return verdict(run.analysis(Monitor), RuleGroup.HEALTH)
+    return verdict(run.analysis(monitor_of), RuleGroup.HEALTH)
 
 
 @property_of(
@@ -100,7 +109,7 @@ def round_robin(run: Run) -> CheckResult:
     """The healthy backends take turns, including those that have recovered, and no request is rejected while one of
     them is healthy.
     """
-    monitor = run.analysis(Monitor)
+    monitor = run.analysis(monitor_of)
     for (_, healthy), group in groupby(monitor.choices, lambda choice: (choice.epoch, list(choice.healthy))):
         choices = list(group)
         for index, choice in enumerate(choices):
@@ -163,7 +172,7 @@ def least_outstanding(run: Run) -> CheckResult:
     """No healthy backend has fewer outstanding attempts than the chosen one, and the rules for replies and health
     checks still hold.
     """
-    monitor = run.analysis(Monitor)
+    monitor = run.analysis(monitor_of)
     return verdict(monitor) if (failure := busier_choice(monitor)) is None else failure
 
 
@@ -185,26 +194,24 @@ def tail_latency(run: Run) -> CheckResult:
             f"Only {fast} of {len(run.history)} requests got a Response within 100 ms, but {PERCENTILE}% should have.",
             rule=FAST_RESPONSES,
         )
-    return verdict(run.analysis(Monitor), RuleGroup.REPLY)  # A Response counts only if a backend produced it.
+    return verdict(run.analysis(monitor_of), RuleGroup.REPLY)  # A Response counts only if a backend produced it.
 
 
 # Task 3: retries are delayed and limited, so that an overload does not sustain itself.
 
-# Pairs of a number of backoffs and a share of their limit. Uniform draws differ by less with a probability below 1e-10.
-MIN_SPREADS = ((6, 0.001), (20, 0.125))
-MANY_BACKOFFS, LOW, HIGH = 70, 0.66, 0.84  # This many draws miss an outer third of the range even more rarely.
+# Pairs of a number of backoffs and a share of their limit. Draws from a tenth of the range, or from more of it, differ
+# by less with a probability below 1e-9.
+MIN_SPREADS = ((6, 0.001), (20, 0.025))
+MANY_BACKOFFS, HIGH = 70, 0.7  # Even with full jitter, this many draws all stay below this share even more rarely.
+SAME_SHARE, MAX_SAME = 0.001, 1 / 3  # At most this fraction of the backoffs may be this close to each other.
 MAX_DEVIATION = sqrt(12)  # Divided by the square root of the number of draws, this is exceeded as rarely (DKW bound).
 RETRY_STAGES = (STORM, TIMEOUTS, TOTAL_OUTAGES, *RETRYING_STAGES)
 NO_RETRY = "No request was retried."
 
-UNIFORM_JITTER = Requirement(
-    "The waits before retries are spread uniformly between half of their limit and the whole limit.",
-    "Do you draw each wait at random, and between which two values? Do you apply MAX_BACKOFF, or any other bound, "
-    "before or after the draw?",
-)
-INDEPENDENT_JITTER = Requirement(
-    "Each wait before a retry has its own random draw.",
-    "When do you draw the random number: once for each request, or once for each wait?",
+SPREAD_WAITS = Requirement(
+    "The waits before retries are spread at random, and the longest ones come close to their limit.",
+    "Do you draw each wait at random, and between which two values? Does the limit double with each attempt? Do you "
+    "apply MAX_BACKOFF, or any other bound, before or after the draw?",
 )
 
 
@@ -222,7 +229,7 @@ def retry_budget(run: Run) -> CheckResult:
     """A request that times out is retried if and only if it has an attempt left and the token bucket can pay for it.
     The rules for replies, health checks and the choice of a backend hold for every attempt.
     """
-    monitor = run.analysis(Monitor, retries=True)
+    monitor = run.analysis(monitor_of, retries=True)
     failure = busier_choice(monitor)
     return verdict(monitor, *(set(RuleGroup) - {RuleGroup.BACKOFF})) if failure is None else failure
 
@@ -238,49 +245,47 @@ def retry_budget(run: Run) -> CheckResult:
     trace_filter=without_health_checks,
 )
 def backoff(run: Run) -> CheckResult:
-    """After attempt k times out, the wait is drawn at random between half of a limit and that limit, which is
+    """After attempt k times out, the wait is drawn at random from a range that ends at
     min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1)).
     """
-    monitor = run.analysis(Monitor, retries=True)
+    monitor = run.analysis(monitor_of, retries=True)
     if RuleGroup.BACKOFF in monitor.violations or not monitor.backoffs:
         return monitor.violations.get(RuleGroup.BACKOFF, inconclusive(NO_RETRY))
-    groups = {f"waits after attempt {attempt}": shares for attempt, shares in monitor.backoffs.items()}
-    groups["waits"] = [share for shares in groups.values() for share in shares]
-    timeouts = list(monitor.timeouts.values())  # No single wait is wrong, so a failure shows where one was chosen.
-    for (name, shares), timeout in zip(groups.items(), [*timeouts, timeouts[-1]], strict=True):
+    for attempt, shares in monitor.backoffs.items():
         is_narrow = any(len(shares) >= count and max(shares) - min(shares) < spread for count, spread in MIN_SPREADS)
-        misses_an_end = len(shares) >= MANY_BACKOFFS and (min(shares) > LOW or max(shares) < HIGH)
-        if is_narrow or misses_an_end:
+        is_short = len(shares) >= MANY_BACKOFFS and max(shares) < HIGH
+        if is_narrow or is_short:
+            expected = "they must be spread at random" if is_narrow else "the longest must come close to it"
             return broken(
-                f"All {len(shares)} {name} were between {min(shares):.0%} and "
-                f"{max(shares):.0%} of their limit, but they must be spread from 50% to 100%.",
-                rule=UNIFORM_JITTER,
-                about=timeout,
+                f"All {len(shares)} waits after attempt {attempt} were between {min(shares):.0%} and "
+                f"{max(shares):.0%} of their limit, but {expected}.",
+                rule=SPREAD_WAITS,
+                about=monitor.timeouts[attempt],  # No single wait is wrong, so this shows where one was chosen.
             )
-    failure = None if "margin" in run.settings else _not_uniform(groups["waits"], monitor.repeats, timeouts[-1])
+    failure = None if "margin" in run.settings else _bunched_waits(monitor)
     return verdict(monitor, RuleGroup.BACKOFF) if failure is None else failure
 
 
-def _not_uniform(shares: list[float], repeats: list[bool], timeout: Event) -> CheckResult | None:
-    """Return a failure if many waits are clearly not independent and uniform. Real timers are too late for this."""
-    if len(repeats) >= MANY_BACKOFFS and sum(repeats) > len(repeats) / 2:
-        return broken(
-            f"{sum(repeats)} of {len(repeats)} waits were the same share of their limit as the request's previous "
-            "wait, but each wait needs its own random draw.",
-            rule=INDEPENDENT_JITTER,
-            about=timeout,
-        )
+def _bunched_waits(monitor: Monitor) -> CheckResult | None:
+    """Return a failure if many waits are equal, which keeps retries synchronized. Real timers would blur this."""
+    shares = sorted(share for shares in monitor.backoffs.values() for share in shares)
+    count, share = max((bisect(shares, share + SAME_SHARE) - index, share) for index, share in enumerate(shares))
+    if count <= MAX_SAME * len(shares) or _resembles_equal_jitter(shares):
+        return None
+    return broken(
+        f"{count} of {len(shares)} waits were {share:.0%} of their limit, but they must be spread at random.",
+        rule=SPREAD_WAITS,
+        about=list(monitor.timeouts.values())[-1],
+    )
+
+
+def _resembles_equal_jitter(shares: list[float]) -> bool:
+    """Return whether the shares are too few, or too even, to tell them from uniform draws between 0.5 and 1."""
     for bound in (0.55, 0.625, 0.75, 0.875, 0.95):
         below = sum(share < bound for share in shares) / len(shares)
-        expected = 2 * bound - 1
-        if abs(below - expected) > MAX_DEVIATION / sqrt(len(shares)):
-            return broken(
-                f"Of {len(shares)} waits, {below:.0%} were below {bound:.1%} of their limit. With uniform draws, about "
-                f"{expected:.0%} would be.",
-                rule=UNIFORM_JITTER,
-                about=timeout,
-            )
-    return None
+        if abs(below - (2 * bound - 1)) > MAX_DEVIATION / sqrt(len(shares)):
+            return False
+    return True
 
 
 @property_of(
@@ -300,7 +305,7 @@ def storm_recovery(run: Run) -> CheckResult:
             f"The stall ended at {STALL[1]:g} s, but {len(failed)} of the {len(late)} requests that arrived after "
             f"{RECOVERED_AT:g} s got no Response."
         )
-    return holds() if run.analysis(Monitor, retries=True).backoffs else inconclusive(NO_RETRY)
+    return holds() if run.analysis(monitor_of, retries=True).backoffs else inconclusive(NO_RETRY)
 
 
 # Task 4: a key moves only when it has to, and every backend gets about its fair share of the keys.
@@ -339,7 +344,7 @@ def minimal_disruption(run: Run) -> CheckResult:
     """Two requests for the same key go to different backends only if one of those backends was not healthy at one of
     those times. The rules for replies and health checks still hold.
     """
-    monitor = run.analysis(Monitor)
+    monitor = run.analysis(monitor_of)
     preferred: dict[tuple[str, str, str], Choice] = {}  # By the key, the chosen backend and one that was passed over.
     for choice in monitor.choices:
         for other in choice.healthy:
@@ -369,7 +374,7 @@ def balance(run: Run) -> CheckResult:
     """Before and after a backend joins, each healthy backend gets between a third of its fair share of 300 keys and
     twice that share, and only the new backend's keys move.
     """
-    choices = run.analysis(Monitor).choices
+    choices = run.analysis(monitor_of).choices
     before, after = ([choice for choice in choices if (choice.at > JOIN_AT) == joined] for joined in (False, True))
     if len(before) != KEY_COUNT or len(after) != KEY_COUNT:
         return inconclusive("Not every request was forwarded exactly once.")
@@ -393,12 +398,10 @@ def balance(run: Run) -> CheckResult:
     return holds() if before[0].healthy else inconclusive("No backend was healthy.")
 
 
-# The techniques that this lab rules out, and how to recognize each one in a run.
+# The technique that this lab rules out, and how to recognize it in a run.
 
 # An extra attempt that one of these causes is a bug in the handling of results and timeouts.
 NOT_HEDGING = ("Result", "Expire", "Retry")
-# Full jitter produces backoffs on both sides of these shares of the limit. A wrong exponent or base does not.
-LOW_SHARE, HIGH_SHARE = 0.25, 0.75
 
 
 def _find_hedging(run: Run) -> Sighting | None:
@@ -418,15 +421,6 @@ def _find_hedging(run: Run) -> Sighting | None:
     return None
 
 
-def _find_full_jitter(run: Run) -> Sighting | None:
-    """Find backoffs after the same attempt that are spread between zero and their limit."""
-    for attempt, shares in Monitor(run, retries=True).backoffs.items():
-        if 0 < min(shares) < LOW_SHARE and HIGH_SHARE < max(shares) <= 1:
-            headline = f"After attempt {attempt}, n1 waited {min(shares):.0%} to {max(shares):.0%} of the limit."
-            return Sighting(headline, Span(0.0, run.ended_at))
-    return None
-
-
 HEDGING = RuledOut(
     "This lab rules out hedged requests: a request has only one outstanding attempt.",
     "Forward a request again only in task 3, after its attempt has expired.",
@@ -440,17 +434,10 @@ HEDGING = RuledOut(
         analysis.RESPONDS_AT_ONCE,
         analysis.WITHIN_BUDGET,
         analysis.USES_BUDGET,
-        analysis.SHORTEST_BACKOFF,
         analysis.LONGEST_BACKOFF,
         TAKE_TURNS,
         LOWEST_LOAD,
     ),
     find=_find_hedging,
 )
-FULL_JITTER = RuledOut(
-    "This lab rules out full jitter: a backoff is at least half of its limit.",
-    "Draw each backoff from the upper half of the range, which is known as equal jitter.",
-    symptoms=(analysis.SHORTEST_BACKOFF, analysis.USES_BUDGET),
-    find=_find_full_jitter,
-)
-RULED_OUT = (HEDGING, FULL_JITTER)
+RULED_OUT = (HEDGING,)

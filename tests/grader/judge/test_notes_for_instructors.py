@@ -2,7 +2,7 @@
 
 import pytest
 from aimed_stage import LAB, PART, SITUATION, aiming
-from lab_techniques import RULED_OUT
+from lab_techniques import BLOCKED
 from short_checks import limit_trials
 
 from autograder.jobs import Limits, Question
@@ -38,8 +38,8 @@ def test_a_missed_aim_is_noted_and_costs_nothing():
 
 @pytest.mark.extended
 def test_a_ruled_out_technique_is_noted_and_explained_once():
-    (technique,) = (technique for technique in RULED_OUT if technique.name == "full jitter")
-    grade = graded("lab04", technique.parts(), "Retrying", 10)
-    assert (grade.points, grade.reason) == (2, "")
+    (technique,) = (technique for technique in BLOCKED if technique.name == "hedging after a delay")
+    grade = graded("lab04", technique.parts(), "Balancer", 8)
+    assert (grade.points, grade.reason) == (3, "")
     for strings in ([grade.text], [grade.html], grade.notes, dict(grade.explanations).values()):
         assert "".join(strings).count(technique.rule) == 1

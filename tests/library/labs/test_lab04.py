@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from autograder.mutants import listed, mutant_named, reference
-from autograder.mutants.lab04 import PAY, SINGLE_TIMER
+from autograder.mutants.lab04 import CORRECT, PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
-from ds101.labs.lab04.analysis import Monitor, RuleGroup
+from ds101.labs.lab04.analysis import Monitor, RuleGroup, monitor_of
 from ds101.labs.lab04.harness import behind
-from ds101.labs.lab04.properties import health_checks, least_outstanding, one_reply, round_robin
+from ds101.labs.lab04.properties import health_checks, least_outstanding, one_reply, retry_budget, round_robin
 from ds101.labs.lab04.scenarios import stream
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
@@ -86,10 +86,17 @@ def test_a_balancer_may_time_out_its_attempts_with_a_timer_of_its_own():
     assert sum(map(len, monitor.backoffs.values())) == 3
 
 
-@pytest.mark.parametrize(("factor", "problem"), [(0.9, "was still waiting"), (1.1, "had not replied Failed")])
-def test_a_timer_of_its_own_must_be_neither_early_nor_late(factor, problem):
+@pytest.mark.parametrize(("factor", "is_broken"), [(0.9, True), (1.7, False), (1.8, True)])
+def test_a_timer_of_its_own_may_be_late_by_one_round_of_health_checks(factor, is_broken):
     balancer, *_ = with_single_timer({"self.turn = 0": f"self.turn = 0\n        self.TIMEOUT *= {factor}"})
-    assert problem in Monitor(run_of(balancer, service=(5.0,))).violations[RuleGroup.REPLY].headline
+    assert (RuleGroup.REPLY in monitor_of(run_of(balancer, service=(5.0,))).violations) == is_broken
+
+
+@pytest.mark.parametrize("variant", CORRECT, ids=lambda variant: variant.name)
+def test_a_harmless_variant_may_retry_while_results_are_late_and_a_backend_is_down(variant):
+    _, _, retrying, _ = variant.parts()
+    run = run_of(retrying, crash=True, service=(0.01, 0.23), **RETRIES)
+    assert retry_budget.check(run).verdict is Verdict.HOLDS
 
 
 def test_the_budget_applies_to_a_balancer_with_a_timer_of_its_own():

@@ -33,8 +33,8 @@ def report_on_task(technique: Technique):
     return unexplained_report(technique.lab, technique.parts(), lambda prop: prop.needs == needs)
 
 
-@pytest.mark.in_make_test("full jitter", "pre-vote")
-@pytest.mark.in_ci("full jitter", "pre-vote", "read index")
+@pytest.mark.in_make_test("hedging after a delay", "pre-vote")
+@pytest.mark.in_ci("hedging after a delay", "pre-vote", "read index")
 @pytest.mark.slow
 @pytest.mark.parametrize("technique", BLOCKED, ids=repr)
 def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(technique):
