@@ -98,8 +98,6 @@ class FollowerModel(NamedTuple):
 # still the test peer's decision.
 
 MAX_TIMERS = 2000  # This is enough for a tick every 10 ms, and it stops a timer that sets itself without a delay.
-SLOW_START_TIMERS = 100  # A copy that fires this many timers is too slow to start for every message of a flood.
-FLOOD_MESSAGES = 2  # A flood has more messages of one type, each within half a heartbeat interval of the previous one.
 
 
 def is_own(event: Message | Timer) -> bool:
@@ -116,7 +114,6 @@ class Responder(SimulatedNode):
     def __init__(self, name: str, student: SimulatedNode) -> None:
         super().__init__(name, student.node_class, student.network, seed=str(student.lamport))
         self.disk = dict(student.disk)
-        self.timers_fired = 0
         self._sent: list[OutgoingMessage] = []
         self._pending: dict[TimerKey, ArmedTimer] = {}
 
@@ -124,8 +121,7 @@ class Responder(SimulatedNode):
         """Return the messages of the student's own types that this node sends back in response to a message."""
         if handler_for(self.node_class, type(message)) is None:
             return []
-        if not self.alive:
-            self._start_long_ago()
+        self._start_long_ago()
         self._sent.clear()
         self._handle(message, sender)
         replies = [self._decode(sent) for sent in self._sent if sent.to == sender]
@@ -151,7 +147,6 @@ class Responder(SimulatedNode):
             due = self._pending.pop(key)
             self.clock.skew(due.at - present, 1.0)
             self._handle(due.timer)
-            self.timers_fired += 1
             if any(sent.type == RequestVote.__name__ for sent in self._sent):
                 self._start_long_ago(max_timers=fired)
                 return
@@ -180,35 +175,6 @@ class Responder(SimulatedNode):
 
     def record(self, *_: Any, **__: Any) -> int:
         return 0
-
-
-class Responders:
-    """The source of a test peer's responders. Each message gets a new one, unless a fast timer floods the peer.
-
-    Every new responder would fire that timer too, so the work would grow with the square of its frequency.
-    """
-
-    def __init__(self) -> None:
-        self._streaks: dict[type, tuple[int, Seconds]] = {}  # For each type, the length and the latest arrival.
-        self._kept: Responder | None = None
-
-    def for_message(self, message: Message, peer: str, student: SimulatedNode) -> Responder:
-        """Return the node that answers a message."""
-        if not self._continues_flood(type(message), student):
-            self._kept = None  # A sandbox runs only one node at a time.
-            return Responder(peer, student)
-        if self._kept is None or self._kept.timers_fired < SLOW_START_TIMERS or self._kept.disk != student.disk:
-            self._kept = Responder(peer, student)
-        return self._kept
-
-    def _continues_flood(self, kind: type, student: SimulatedNode) -> bool:
-        settings: Any = student.node_class
-        now = student.network.queue.now
-        length, latest = self._streaks.get(kind, (0, now))
-        if now - latest >= settings.HEARTBEAT_INTERVAL / 2:
-            length = 0
-        self._streaks[kind] = (length + 1, now)
-        return length >= FLOOD_MESSAGES
 
 
 # Test peers for the student's node n1.
@@ -270,10 +236,7 @@ class Peer(Replica):
     def receive(self, message: Message, sender: str) -> None:
         if is_own(message):
             context: Any = self._context
-            # The context keeps them, because a node's own attributes must be possible to copy.
-            responders = vars(context).setdefault("responders", Responders())
-            responder = responders.for_message(message, self.id, context.network.machines[sender])
-            for reply in responder.answers(message, sender):
+            for reply in Responder(self.id, context.network.machines[sender]).answers(message, sender):
                 self.send(sender, reply)
         elif isinstance(message, AwaitLeader):
             self.waiting_clients += (sender,)
