@@ -82,8 +82,14 @@ class SimulationStage(TrialStage):
         # Abandoning a trial costs no points, so there every event counts. Completing such a trial would take long,
         # and it could lower a score that an earlier release gave.
         allows_polling = not self.may_abandon(trial)
-        limits = {"most_events": MAX_EVENTS, "allows_polling": allows_polling, "limits_traffic": self.limits_traffic}
-        return LabSimulation(*arguments, latency=trial.latency, **limits, **options)
+        return LabSimulation(
+            *arguments,
+            latency=trial.latency,
+            most_events=MAX_EVENTS,
+            allows_polling=allows_polling,
+            limits_traffic=self.limits_traffic,
+            **options,
+        )
 
     def may_abandon(self, trial: Trial) -> bool:
         """Return whether a solution may exceed the limits on events and bytes in this trial, even in a storm."""

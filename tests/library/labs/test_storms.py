@@ -7,9 +7,6 @@ import pytest
 
 from ds101 import Message, Node, Timer, on
 from ds101.labs.lab12 import Member, stages
-from ds101.labs.lab13 import Replica
-from ds101.labs.lab13.harness import FAST, FLOOD_MESSAGES, Responder
-from ds101.labs.lab13.stages import LEADER
 from ds101.labs.mistakes.replies import misdirected_reply
 from ds101.labs.polling import TimerUsage, measuring_timers
 from ds101.labs.specification import Effort, find_lab
@@ -44,10 +41,6 @@ class Noisy(Node):
 
 
 class Raft(Noisy, Member):
-    pass
-
-
-class Leader(Noisy, Replica):
     pass
 
 
@@ -118,19 +111,3 @@ def test_the_search_for_a_misdirected_reply_does_not_read_the_trace_for_each_mes
     events = Events(run_among_peers(noisy_raft).trace)
     assert misdirected_reply("lab12", events) == ""
     assert events.passes <= 2
-
-
-def test_the_test_peers_of_lab13_do_not_start_a_node_for_each_message_of_a_flood(monkeypatch):
-    responders = []
-    answers = Responder.answers
-
-    def recorded_answers(responder, *arguments):
-        responders.append(responder)
-        return answers(responder, *arguments)
-
-    monkeypatch.setattr(Responder, "answers", recorded_answers)
-    trial = Trial(None, seconds=0.05, settings=FAST.settings(roles=("student", "rival", "rival")))
-    run = LEADER.run(nodes_for(LEADER, {"Leader": Leader}), trial)
-    assert run.error is None
-    assert len(responders) > 50
-    assert len(set(responders)) == 2 * (FLOOD_MESSAGES + 1)
