@@ -24,7 +24,7 @@ def test_an_alternative_solution_gets_full_points(lab: str) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.sample(len(SOLUTIONS))
+@pytest.mark.sample(60)
 @pytest.mark.parametrize(("lab", "name"), SOLUTIONS)
 def test_correct_solutions_satisfy_every_property(lab: str, name: str, soak_seed: int) -> None:
     assert_full_points(Task(lab, name, seed=soak_seed + SOLUTIONS.index((lab, name))))
