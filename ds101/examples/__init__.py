@@ -15,6 +15,8 @@ Protocols:
 
 Support for experiments, so that a chapter's cells need to hold only the protocol:
 
+- exercise.py           `Outcome`, which the check of every exercise returns
+- shop_exercise.py      the check of the reader's shop (chapter 01)
 - museum.py             the failing run that opens lab00
 - failure_models.py     the cost of a remote call, and how failures look to other nodes (chapter 01)
 - last_lemon.py         a sale by two leaders, and the check of its repair (chapter 01)

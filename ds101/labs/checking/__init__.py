@@ -1,6 +1,7 @@
 """Running a lab's checks on a solution.
 
 - api.py                    `check` and `judge`
+- exercise.py               `check_exercise`, which shows the labs' card for a chapter's exercise
 - checker.py                one check: the saved counterexamples, and then the normal trials
 - old_code.py               the warning that a cell has failed or changed since it defined the solution
 - cell_definitions.py       the names that a cell defines

@@ -1,0 +1,91 @@
+"""The outcome of a chapter's exercise, as data. `ds101.labs.check_exercise` shows it as a card.
+
+An exercise's check takes the reader's class and returns an `Outcome`. It prints nothing. Its headline says what
+happened in the words of the chapter's story, and `about=` names the event or call that the card should show.
+
+>>> from functools import partial
+>>> from ds101.checks.result import holds
+>>> from ds101.examples import Ask, Shop
+>>> def sells_figs(world):
+...     return holds(f"A fig costs {world.call('n1', Ask('fig')).cents} cents.")
+>>> simulate(partial(Simulation, Shop, n=5, seed=1), sells_figs).result.headline
+'A fig costs 20 cents.'
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+
+from ds101.checks.result import CheckResult, broken, holds, inconclusive
+from ds101.errors import MessageStorm, NodeError
+from ds101.explorer.result import Exploration, Violation
+from ds101.simulation import Simulation
+from ds101.trace import Trace
+from ds101.verdict import Verdict
+
+STORM_EVENTS = 40  # The beginning of a storm shows its cycle.
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The verdict on an answer.
+
+    Attributes:
+        result: The verdict, with the run to draw as its `trace`, or else with a chart as its `draw`.
+        rerun: A function that repeats that run, so that the card can show the reader's code and the nodes' state.
+    """
+
+    result: CheckResult
+    rerun: Callable[[], Trace] | None = None
+
+    @property
+    def is_solved(self) -> bool:
+        """Whether the check has verified the answer. An inconclusive result does not count."""
+        return self.result.verdict is Verdict.HOLDS
+
+
+def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], CheckResult]) -> Outcome:
+    """Return the outcome of one simulation. If a node fails, the outcome has the run up to that point.
+
+    Args:
+        create: Returns a new simulation. It needs a seed, because the card repeats the run.
+        check: Drives the simulation, and returns the verdict.
+    """
+    world = create()
+    try:
+        with world:  # Leaving the block raises the error of a node that no client was waiting for.
+            result = check(world)
+    except MessageStorm as storm:
+        return Outcome(replace(broken(str(storm)), trace=Trace(world.trace.events[:STORM_EVENTS], world.nodes)))
+    except NodeError as error:
+        result = broken(str(error), evidence=error.crash)
+    trace = world.trace
+
+    def rerun() -> Trace:
+        return simulate(create, check).result.trace or trace
+
+    return Outcome(replace(result, trace=trace), rerun)
+
+
+def outcome_of(search: Exploration, explain: Callable[[Violation], CheckResult]) -> Outcome:
+    """Return the outcome of a search. A search that has reached its limit solves nothing.
+
+    Args:
+        search: The result of `explore`.
+        explain: Describes a counterexample in the story's words. It is not called if a node has failed.
+    """
+    violation = search.violation
+    if violation is None:
+        describe = holds if search.verdict is Verdict.HOLDS else inconclusive
+        return Outcome(describe(search.summary()))
+    if violation.kind in ("died", "unhandled"):
+        result = broken(violation.why, evidence=violation.crash)
+    else:
+        result = explain(violation)
+    return Outcome(replace(result, trace=violation.trace), violation.rerun)
+
+
+def first_unsolved(outcomes: Iterable[Outcome]) -> Outcome | None:
+    """Return the first outcome that is not solved. If they come from a generator, the remaining ones never run."""
+    return next((outcome for outcome in outcomes if not outcome.is_solved), None)

@@ -1,0 +1,30 @@
+"""The check of the shop that the reader completes in chapter 01."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ds101.checks.result import CheckResult, broken, holds
+from ds101.examples.exercise import Outcome, simulate
+from ds101.examples.shop import PRICES, Ask, Price
+from ds101.history import Call
+from ds101.model.node import Node
+from ds101.simulation import Simulation
+
+
+def acts_as_one_shop(shop: type[Node]) -> Outcome:
+    """Check that Ada gets each price from its owner, although she asks only n1."""
+    return simulate(partial(Simulation, shop, n=len(PRICES), seed=1), _ask_for_prices)
+
+
+def _ask_for_prices(world: Simulation) -> CheckResult:
+    for owner, (item, cents) in zip(world.nodes, PRICES.items(), strict=True):
+        (call,) = world.run({"ada": [Call("n1", Ask(item))]})
+        if call.outcome != "ok":
+            return broken(f"Ada asked n1 for the price of the {item}, but she got no reply.", about=call)
+        if call.reply != Price(item, cents):
+            return broken(f"Ada got `{call.reply}`, but she should have gotten `{Price(item, cents)}`.", about=call)
+        senders = {event.src for event in world.trace.filter(types=[Price], kinds=["send"])}
+        if owner not in senders:
+            return broken(f"Only {owner} may look up the price of the {item}, but it sent no `Price`.", about=call)
+    return holds("Ada asked only n1, and she got all five prices from their owners.")

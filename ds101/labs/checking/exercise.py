@@ -1,0 +1,102 @@
+"""Show the outcome of a chapter's exercise as a card."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+from time import process_time
+from typing import Any
+
+from ds101.checks.result import CheckResult
+from ds101.debugger import Debugger, record
+from ds101.errors import Crash, NodeError
+from ds101.examples.exercise import Outcome
+from ds101.labs.checking.old_code import old_code_warning
+from ds101.labs.ladders.repetition import MAX_SECONDS, is_slow
+from ds101.labs.reports.card.composition import STATUSES, with_message
+from ds101.labs.reports.card.evidence import graded_evidence
+from ds101.labs.reports.card.model import Card, Evidence, Status
+from ds101.labs.reports.screens import open_screen
+from ds101.labs.stages.crash_results import explain_crash
+from ds101.model.node import Node
+from ds101.output.capture import capturing
+from ds101.world.mistakes.causes import mistakes_in
+from ds101.world.watchdog import handler_timeout
+
+SOLVED = "Solved"  # `ds101 progress` looks for this word in the card's plain text.
+UNSOLVED = "Not yet"
+
+
+def check_exercise(answer: type[Node], check: Callable[..., Outcome], *given: Any) -> None:
+    """Check the answer to a chapter's exercise, and display a card with a run that fails, or with one that works.
+
+    Args:
+        answer: The class that the reader wrote.
+        check: The exercise's check from `ds101.examples`.
+        *given: Further arguments for the check, such as the message types that the chapter defines.
+    """
+    title = f"Your turn · {answer.__name__}"
+    with open_screen(old_code_warning([answer])) as screen:
+        screen.show_draft(Card(title, Status.OPEN, "Checking", "", "The check is running."))
+        try:
+            card = _card(title, answer, _outcome(answer, check, given))
+        except BaseException:  # For example, the reader has interrupted the kernel.
+            screen.abandon(keep_card=False)
+            raise
+        screen.show_card(card)
+
+
+def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any, ...]) -> Outcome:
+    """Run a check. Its many runs print nothing, because the card shows only what its own run printed."""
+    try:
+        with capturing(), handler_timeout():
+            outcome = check(answer, *given)
+    except Exception as error:  # An answer can fail in any way, even before it runs on a node.
+        return Outcome(explain_crash(error))
+    result = outcome.result
+    if isinstance(result.evidence, Crash):
+        return replace(outcome, result=replace(explain_crash(NodeError(crash=result.evidence)), trace=result.trace))
+    return outcome
+
+
+def _card(title: str, answer: type[Node], outcome: Outcome) -> Card:
+    result = outcome.result
+    has_own_hint = not (outcome.is_solved or result.has_stock_hint or isinstance(result.evidence, Crash))
+    card = Card(
+        title,
+        STATUSES[result.verdict],
+        SOLVED if outcome.is_solved else UNSOLVED,
+        subject="",
+        headline="",
+        hint=result.hint if has_own_hint else "",
+        evidence=_evidence(answer, outcome),
+        covers_task=True,
+    )
+    card = with_message(card, result)
+    mistakes = mistakes_in(answer)
+    is_repeated = mistakes.partition("\n")[0] in result.headline
+    return card if is_repeated else replace(card, notes=(mistakes,))
+
+
+def _evidence(answer: type[Node], outcome: Outcome) -> Evidence:
+    result = outcome.result
+    debugger = _debugger(result, outcome.rerun)
+    if not outcome.is_solved:
+        return graded_evidence(result, debugger, {answer.__name__: answer})
+    # A run that works has no line to blame, so the card keeps only its picture, its output and its debugger.
+    steps = debugger.recording.steps if debugger else ()
+    printed = tuple((step.event.node, line) for step in steps for line in step.output.splitlines())
+    evidence = graded_evidence(replace(result, printed=printed or None), None)
+    return replace(evidence, code=None, debugger=debugger)
+
+
+def _debugger(result: CheckResult, rerun: Callable[[], Any] | None) -> Debugger | None:
+    """Record the run of a result, unless that would be slow or the answer behaves differently the second time."""
+    if rerun is None or result.trace is None or is_slow(result):
+        return None
+    with suppress(TimeoutError), capturing(), handler_timeout():
+        recording = record(rerun, process_time() + MAX_SECONDS)
+        if recording.trace.events == result.trace.events:
+            return Debugger(recording, headline=result.headline)
+    return None
