@@ -3,8 +3,9 @@
 `exercises/NN.toml` describes the cases of chapter NN:
 
     [exercises.MyBank]              # the last class in the cell that is marked "# your turn"
-    failing = '^✗ Not yet'          # a pattern for the output of the next code cell, with the starter code
-    passing = '^✓ Solved'           # the same, with the chapter's answer
+    failing = '^Not yet'            # a pattern for the output of the next code cell, with the starter code
+    passing = '^Solved'             # the same, with the chapter's answer
+    typo = { "sender" = "sendr" }   # an edit of the chapter's answer that raises an error in a handler
     simulated = true                # optional: use Simulation for Cluster, so that the machine's speed is irrelevant
     needs = ["database servers"]    # optional: the requirements of an exercise that uses real servers instead of nodes
 
@@ -46,6 +47,7 @@ CHAPTERS = {
     for path in sorted(Path(__file__).with_name("exercises").glob("*.toml"))
 }
 EXPECTED = {name: cases for chapter in CHAPTERS.values() for name, cases in chapter["exercises"].items()}
+WITH_CARD = [name for name in EXPECTED if name != "CarefulClient"]  # That class is a client of real servers.
 REFUTATIONS = [(number, rule) for number, chapter in CHAPTERS.items() for rule in chapter.get("refutations", ())]
 
 
@@ -142,13 +144,23 @@ def test_every_exercise_has_expected_outputs_and_wrong_answers():
     assert [name for name, cases in EXPECTED.items() if len(cases.get("wrong", ())) < MIN_WRONG_ANSWERS] == []
 
 
-def test_every_check_looks_for_beginners_mistakes():
+def test_every_exercise_with_nodes_has_a_card():
     checks = {name: code_of(cells[index + 1 :])[0] for name, cells, index in exercises()}
-    del checks["CarefulClient"]  # It is not a node, and `ValkeyClient.write` diagnoses its mistakes.
-    assert [name for name, check in checks.items() if f"show_mistakes({name})" not in check] == []
+    assert [name for name in WITH_CARD if not re.search(rf"^check_exercise\({name}, ", checks[name], re.M)] == []
+
+
+def test_a_card_names_a_beginners_mistake():
     output = check_output("Responder", {"self.send(sender, Pong())": "return Pong()"})
-    assert output.startswith("answer returns its Pong, but a return value is not sent.")
+    assert "answer returns its Pong, but a return value is not sent." in output
     assert re.search(QUOTED_LINE, output, re.M)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", WITH_CARD)
+def test_a_typo_gets_a_card_with_the_run_and_the_line(name):
+    output = check_output(name, EXPECTED[name]["typo"])
+    for pattern in ("^Not yet$", "^Run ", r"\^ raised the error"):
+        assert re.search(pattern, output, re.M), output
 
 
 @pytest.mark.extended
