@@ -27,6 +27,7 @@ GENERATED_FOOTER = re.compile(
 )
 OPTIONAL = "Optional. "
 OPTIONAL_LAB = "Optional unless it has a due date. "  # On a hub, labs reach students without `ds101 release`.
+# Headers up to release 1.2 have this sentence.
 HOW_TO_RUN = (
     "\n\nTo run this notebook and use its buttons, start the course with `python3 start.py` or `ds101 start`, "
     "and press Shift+Enter in each cell."
@@ -205,7 +206,7 @@ def _header(unit: Unit, units: Mapping[str, Unit]) -> str:
     return (
         f"# {unit.short} · {unit.title}\n\n"
         f"*{notes}Estimated time: {unit.duration}. "
-        f"Prerequisites: {prerequisites or 'basic Python'}.*{'' if unit.is_lab else GLOSSARY_LINK}{HOW_TO_RUN}\n\n"
+        f"Prerequisites: {prerequisites or 'basic Python'}.*{'' if unit.is_lab else GLOSSARY_LINK}\n\n"
         f"After this {'lab' if unit.is_lab else 'chapter'}, you will be able to:\n\n{objectives}"
     )
 
