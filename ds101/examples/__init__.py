@@ -16,6 +16,7 @@ Protocols:
 Support for experiments, so that a chapter's cells need to hold only the protocol:
 
 - exercise.py           `Outcome`, which the check of every exercise returns
+- ping_exercise.py      the check of the node that answers pings (chapter 00)
 - shop_exercise.py      the check of the reader's shop (chapter 01)
 - museum.py             the failing run that opens lab00
 - failure_models.py     the cost of a remote call, and how failures look to other nodes (chapter 01)
