@@ -97,6 +97,11 @@ class Event:
         return self.kind == "drop" and self.detail == "chosen"
 
     @property
+    def is_refusal(self) -> bool:
+        """Whether this is the drop of a message that arrived, but that its receiver could not handle or decode."""
+        return self.kind == "drop" and self.detail in ("no handler", "malformed")
+
+    @property
     def ignored_message(self) -> tuple[str, str] | None:
         """The type and the receiver of the message, if this is a log line that says that a harness ignored one."""
         if self.kind != "log" or not self.detail.startswith(IGNORED):

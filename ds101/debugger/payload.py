@@ -16,7 +16,7 @@ from ds101.debugger.lead import Lead
 from ds101.debugger.line_tracer import Line
 from ds101.debugger.recording import Function, Recording, Step
 from ds101.debugger.stops import Stop, stops_of
-from ds101.draw.notes import format_cause
+from ds101.draw.notes import format_cause, format_refusal
 from ds101.event import Event, base_name
 from ds101.event_pairs import messages
 from ds101.live.player import row_numbers
@@ -167,6 +167,7 @@ class _Encoder:
             "title": self._clip(stop.title),
             "time": duration(event.at) if run.recording.trace.timed else "",
             "harness": self._is_internal(stop),
+            "isRefusal": event.is_refusal,
             "sends": [_position(self._sends, send.id) for send in stop.events if send.kind == "send"],
             "notes": [
                 [note.kind, self._clip(note.detail)] for note in stop.events[1:] if note.kind in ("log", "error")
@@ -216,11 +217,15 @@ class _Encoder:
             "to": base_name(send.dst),
             "origin": run.stop_of[send.id],
             "line": line and self._line(line),
-            "fates": [
-                [run.stop_of[fate.id], (format_cause(fate.detail) or "lost") if fate.kind == "drop" else ""]
-                for fate in run.fates.get(send.id, ())
-            ],
+            "fates": [self._fate(fate) for fate in run.fates.get(send.id, ())],
         }
+
+    def _fate(self, end: Event) -> list[int | str]:
+        """Return the stop at which a message ends, why it was lost, and why it was refused, if it was."""
+        stop = self._run.stop_of[end.id]
+        if end.is_refusal:
+            return [stop, "", format_refusal(end)]
+        return [stop, (format_cause(end.detail) or "lost") if end.kind == "drop" else ""]
 
     def _contents(self, send: Event) -> str:
         """Return a message as its receiver saw it, or in its JSON form if no handler received it."""

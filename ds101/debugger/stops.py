@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ds101.debugger.recording import Recording, Step
 from ds101.draw import diagram
 from ds101.draw.build_diagram import INVISIBLE_FAULTS, healed_links
-from ds101.draw.notes import format_cause, format_skew, format_world_event
+from ds101.draw.notes import format_cause, format_refusal, format_skew, format_world_event
 from ds101.event import Event, base_name
 from ds101.text import truncate
 
@@ -83,6 +83,8 @@ def _title(event: Event, links: Mapping[str, Event]) -> str:
             return f"{node} receives {event.type} from {sender}"
         case "send":
             return f"{node} sends {event.type} to {receiver}"
+        case "drop" if event.is_refusal:
+            return f"{event.type} from {sender} reaches {receiver}, but {format_refusal(event)}"
         case "drop":
             return f"{event.type} from {sender} to {receiver} is lost{_because(format_cause(event.detail))}"
         case "fire":

@@ -22,11 +22,13 @@ NOT_SHOWN = -1
 
 
 @gc_paused()
-def diagram_model(trace: Events, *, in_report: bool = False) -> DiagramModel:
+def diagram_model(trace: Events, *, in_report: bool = False, refusals_arrive: bool = False) -> DiagramModel:
     """Group the events of a trace into steps and message paths.
 
     A filtered trace can contain messages to or from nodes that have no lane. Those nodes share one extra lane. The
     reader of a report did not choose its filter, so with `in_report`, no note says that an event is missing.
+    With `refusals_arrive`, a message that its receiver could not handle ends in a step there. The text view lists it
+    with its send instead.
     """
     addresses = {*map(attrgetter("src"), trace.events), *map(attrgetter("dst"), trace.events)}
     hidden_nodes = set(map(base_name, addresses)) - {"", *trace.nodes}
@@ -35,7 +37,7 @@ def diagram_model(trace: Events, *, in_report: bool = False) -> DiagramModel:
     builder = _Builder(trace.nodes, lane_of_hidden, addresses, healed_links(trace.events))
     for event in trace.events:
         if event.kind in MESSAGES:
-            builder.add_message(event)
+            builder.add_message(event, arrives=event.kind == "deliver" or (refusals_arrive and event.is_refusal))
         else:
             builder.add(event)
     _note_missing_ends(builder.paths_by_send, trace, in_report)
@@ -120,7 +122,7 @@ class _Builder:
         self._healed_links = healed
         self.paths_by_send: dict[str, list[MessagePath]] = {}  # By the ID of the send event.
 
-    def add_message(self, event: Event) -> None:
+    def add_message(self, event: Event, *, arrives: bool) -> None:
         """Add a send, a delivery or a drop, if its sender or its receiver has its own lane."""
         if event.src not in self._with_own_lane or event.dst not in self._with_own_lane:
             if event.src not in self._with_own_lane and event.dst not in self._with_own_lane:
@@ -128,7 +130,7 @@ class _Builder:
             self.has_hidden_nodes = True
         if event.kind == "send":
             self._depart(event)
-        elif event.kind == "deliver":
+        elif arrives:
             step = self._new_step(event, self._lane_at[event.dst])
             message_path = self._end(event)
             message_path.head = step

@@ -89,6 +89,8 @@ def describe_event(event: Event, step: Step) -> str:
     match event.kind:
         case "send":
             return "retries" if event is step.head and step.earlier is not None else ""
+        case "drop" if event.is_refusal and step.arrivals:
+            return f"{plain(event.type)} {format_refusal(event)}"
         case "invoke":
             return "" if step.departures else f"calls {detail or plain(event.type)}"
         case "fire":
@@ -164,8 +166,13 @@ def format_cause(lost: str) -> str:
     return "dropped" if lost == "chosen" else plain(lost)  # "chosen" means that the user called `drop`.
 
 
+def format_refusal(event: Event) -> str:
+    """Say why a message that arrived was not handled. The words follow the name of the message."""
+    return "is malformed" if event.detail == "malformed" else "has no handler"
+
+
 def _style_of(event: Event) -> str:
-    if event.kind in ("crash", "error", "fail", "info"):
+    if event.kind in ("crash", "error", "fail", "info", "drop"):
         return "bad"
     return {"log": "log", "change": "log", "print": "printed"}.get(event.kind, "mark")
 

@@ -23,7 +23,7 @@ from ds101.draw.sketch_canvas import (
     message_lines,
     without_names,
 )
-from ds101.draw.sketch_moments import FATES, FAULTS, Moment, clock_notes, sides_of
+from ds101.draw.sketch_moments import FAULTS, Moment, clock_notes, sides_of
 from ds101.draw.sketch_rows import Row, lanes_of
 from ds101.draw.sketch_selection import Selection, is_rejection
 from ds101.draw.text_format import fit, wrap
@@ -100,7 +100,7 @@ class ExchangeSketch:
         return self.canvas.picture(self.bottom, words, clock_notes(self.selection.moments, self.shown), omission)
 
     def _color(self, row: Row) -> str:
-        if self.selection.wrong in row or row[0].kind in ("error", "info", "fail"):
+        if self.selection.wrong in row or row[0].kind in ("error", "info", "fail") or row[0].event.is_refusal:
             return RED
         if row[0].kind in (*FAULTS, "drop") or is_rejection(row[0]):
             return AMBER
@@ -117,7 +117,7 @@ class ExchangeSketch:
 
     def _messages(self, row: Row) -> str:
         first = row[0]
-        suffix = FATES.get(first.kind, "")
+        suffix = first.fate
         if first.kind == "drop" and len(row) > 1:
             suffix += f" ({len(row)})"
         if any(
@@ -157,9 +157,9 @@ class ExchangeSketch:
         walls = self._walls(partitions[-1]) if partitions and moment.event.is_partition_drop else []
         if crossed := [x for x in walls if (x < tail.real) != (x < tip.real)]:
             tip = complex(min(crossed, key=lambda x: abs(x - tail.real)), tip.imag)
-        elif moment.kind != "deliver":
+        elif not moment.has_arrived:
             tip -= (tip - tail) * min(0.5, self.spacing / 2 / abs(tip - tail))
-        if moment.kind == "drop":
+        if moment.kind == "drop" and not moment.has_arrived:
             self.canvas.stroke([tail, tip], color, width)
             self.canvas.cross(tip, color)
         else:

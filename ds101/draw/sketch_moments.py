@@ -9,7 +9,7 @@ from functools import cached_property
 
 from ds101.draw.build_diagram import GLOBAL_KINDS, INVISIBLE_FAULTS, healed_links
 from ds101.draw.diagram import Step
-from ds101.draw.notes import describe_event, format_world_event
+from ds101.draw.notes import describe_event, format_refusal, format_world_event
 from ds101.event import OUTCOMES, Event, Events, base_name
 from ds101.text import call_text, duration, plain, truncate
 
@@ -60,6 +60,16 @@ class Moment:
         return self.kind in ("send", "deliver", "drop")
 
     @property
+    def has_arrived(self) -> bool:
+        """Whether this is a message that reached its receiver, even if no handler could take it."""
+        return self.kind == "deliver" or self.event.is_refusal
+
+    @property
+    def fate(self) -> str:
+        """The words that follow a message that was not handled."""
+        return f" {format_refusal(self.event)}" if self.event.is_refusal else FATES.get(self.kind, "")
+
+    @property
     def is_with_client(self) -> bool:
         return "." in self.event.src + self.event.dst
 
@@ -84,7 +94,7 @@ class Moment:
     def text(self) -> str:
         """The full description, which for a call includes its outcome."""
         if self.kind == "invoke":
-            progress = self.reply.text + FATES.get(self.reply.kind, "") if self.reply else "pending"
+            progress = self.reply.text + self.reply.fate if self.reply else "pending"
             return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else progress}")
         return plain(self.note) or call_text(self.event.type, self.event.body, MAX_VALUE_LENGTH)
 

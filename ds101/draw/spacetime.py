@@ -141,7 +141,7 @@ def arrange(
     columns: Sequence[str] = (),
 ) -> Arrangement:
     """Lay out a diagram without painting it. The options are those of `spacetime` and `in_columns`."""
-    model = diagram_model(trace, in_report=ending)
+    model = diagram_model(trace, in_report=ending, refusals_arrive=True)
     bound = None if ending else at_most
     selection = select(model, first=first, last=last, after=after, before=before, folded=fold, at_most=bound)
     if ending and at_most is not None:

@@ -150,7 +150,7 @@ class _Animation:
             start, destination = self.places[base_name(end.src)], self.places[base_name(end.dst)]
             first, last = (
                 _between(start, destination, HIDDEN_FRACTION),
-                _between(start, destination, 0.5 if end.kind == "drop" else 1 - HIDDEN_FRACTION),
+                _between(start, destination, 0.5 if end.kind == "drop" and not end.is_refusal else 1 - HIDDEN_FRACTION),
             )
             if end.kind == "drop":
                 finish = max(finish, begin + MIN_FLIGHT)

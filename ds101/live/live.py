@@ -43,8 +43,10 @@ MAX_ROWS = 5_000  # A cluster never stops producing events, so its view starts o
 class Live:
     """An interactive view, shown when it is the last expression of a cell or is passed to `display`."""
 
-    def __init__(self, source: Source, fields: Sequence[str] | None, slow: float | None) -> None:
-        self._source, self._fields, self._slow = source, fields, slow
+    def __init__(
+        self, source: Source, fields: Sequence[str] | None, slow: float | None, autoplay: bool = False
+    ) -> None:
+        self._source, self._fields, self._slow, self._autoplay = source, fields, slow, autoplay
         self._tape = TapeWriter(source.world.nodes, fields)
         self._branch = source.branch  # The branch that the tape holds.
 
@@ -151,5 +153,6 @@ class Live:
             return ""
 
     def _repr_mimebundle_(self, **_: Any) -> dict[str, str]:
-        html = Player(self._source.preview(), self._fields, self._slow).html(live=self._connect())
+        player = Player(self._source.preview(), self._fields, self._slow)
+        html = player.html(live=self._connect(), autoplay=self._autoplay)
         return {"text/html": html, "text/plain": repr(self)}

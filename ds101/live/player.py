@@ -79,12 +79,13 @@ class Player:
     def _repr_html_(self) -> str:
         return self.html()
 
-    def html(self, live: str = "", *, extension: Extension | None = None) -> str:
+    def html(self, live: str = "", *, extension: Extension | None = None, autoplay: bool = False) -> str:
         """Render the run, the viewer and the static fallback.
 
         Args:
             live: The ID of the link to the kernel, if the run is still in progress.
             extension: Code and data to add to the player.
+            autoplay: Whether the run plays by itself while it is in view.
 
         Returns:
             A self-contained HTML fragment.
@@ -100,10 +101,11 @@ class Player:
         picture = base64.b64encode(_compact(spacetime(self._trace, last=FALLBACK_MESSAGES)).encode()).decode()
         alt_text = escape(as_text(self._trace, at_most=FALLBACK_MESSAGES), quote=True)
         link = f' data-live="{live}"' if live else ""
+        start = ' data-autoplay="yes"' if autoplay else ""
         fallback = extension.fallback if extension else ""
         return (
             f'<div class="ds101-player" data-lm-suppress-shortcuts="true" data-version="{version}" '
-            f'data-tape="{_packed(data)}"{link}>{fallback}<img src="data:image/svg+xml;base64,{picture}" '
+            f'data-tape="{_packed(data)}"{link}{start}>{fallback}<img src="data:image/svg+xml;base64,{picture}" '
             f'alt="{alt_text}" style="max-width:100%;height:auto"></div><script>{loader}</script>'
         )
 

@@ -106,7 +106,8 @@ class TapeWriter:
             columns["at"].append(at - previous_at)
             columns["cause"].append(row - self._numbers[event.cause] if event.cause in self._numbers else 0)
             previous_at = at
-            strings = {"kind": event.kind, "node": event.node, "src": base_name(event.src), "dst": base_name(event.dst)}
+            kind = "refuse" if event.is_refusal else event.kind  # Unlike other drops, it has reached its receiver.
+            strings = {"kind": kind, "node": event.node, "src": base_name(event.src), "dst": base_name(event.dst)}
             for name, string in {**strings, "type": event.type, "text": _text(event)}.items():
                 table = tables[name]
                 columns[name].append(table.setdefault(string, len(table)))

@@ -72,7 +72,7 @@ function triggerSection(ui, stop) {
     copies.length > 0 && ui.link(copies[0][0], "a duplicate, first delivered in"),
   ]);
   return paneSection(
-    stop.kind === "drop" ? "Lost" : "Received",
+    stop.kind === "drop" && !stop.isRefusal ? "Lost" : "Received",
     "",
     ui.jumpOnClick(card, message.origin, stop.message),
   );
@@ -105,7 +105,8 @@ function sentMessages(ui, messages) {
 
 function fatesOf(ui, { fates }) {
   if (!fates.length) return html("span", "", "in flight at the end");
-  return fates.map(([index, loss]) => {
+  return fates.map(([index, loss, refusal]) => {
+    if (refusal) return html("span", "loss", `✕ arrives, but ${refusal}`);
     if (loss) return html("span", "loss", loss === "lost" ? "✕ lost" : `✕ lost (${loss})`);
     return ui.link(index, ui.timeline.stop(index)?.number ? "arrives in" : "arrives as");
   });

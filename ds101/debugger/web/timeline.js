@@ -94,6 +94,7 @@ export class Timeline {
   // Names a stop briefly, as in "event 12".
   nameOf(stop) {
     if (stop.number) return `event ${stop.number}`;
+    if (stop.isRefusal) return "the arrival";
     const names = { end: "the end", invoke: "the call", crash: "the crash", deliver: "the reply", drop: "the loss" };
     return names[stop.kind] ?? "the event";
   }

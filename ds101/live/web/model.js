@@ -5,10 +5,12 @@ const MIN_FLIGHT = 0.25; // The shortest that a message is visible, even if it a
 const LOSS_DURATION = 0.6; // The shortest that a lost message is visible.
 const CAPTION_HOLD = 2; // How long playback rests at the end of a step that has a caption.
 const OPENING_TIME = 7; // By this playback time, the space-time diagram has filled up.
+const ARRIVALS = new Set(["deliver", "refuse"]);
 const STEPS = new Set([
   "start",
   "deliver",
   "drop",
+  "refuse",
   "fire",
   "crash",
   "restart",
@@ -84,7 +86,7 @@ export class Run {
       shown += this.tape.timed ? Math.min(Math.max(gap, 0) * slow, MAX_IDLE) : row ? 0.5 : 0;
       if (held.has(row)) shown += CAPTION_HOLD;
       const sent = this.cause[row];
-      if (this.kind[row] === "deliver" && sent >= 0) shown = Math.max(shown, this.shown[sent] + MIN_FLIGHT);
+      if (ARRIVALS.has(this.kind[row]) && sent >= 0) shown = Math.max(shown, this.shown[sent] + MIN_FLIGHT);
       this.shown.push(shown);
     }
     this.length = (this.shown[this.count - 1] || 0) + 0.5;
@@ -122,7 +124,7 @@ export class Run {
     for (let row = 0; row < this.count; row++) {
       const sent = this.cause[row],
         lost = this.kind[row] === "drop";
-      if ((lost || this.kind[row] === "deliver") && sent >= 0 && this.kind[sent] === "send")
+      if ((lost || ARRIVALS.has(this.kind[row])) && sent >= 0 && this.kind[sent] === "send")
         this.flights.push({
           row,
           sent,
@@ -285,6 +287,7 @@ export class Run {
     const descriptions = {
       deliver: `${this.dst[row]} receives ${type}${text} from ${this.src[row]}`,
       drop: `${type} from ${this.src[row]} to ${this.dst[row]} is lost`,
+      refuse: `${type} from ${this.src[row]} reaches ${this.dst[row]}, which cannot handle it`,
       fire: `${this.node[row]}: ${type} fires`,
       invoke: `${this.node[row]} calls ${type}${text}`,
       ok: `${this.node[row]} gets a reply: ${type}${text}`,

@@ -6,6 +6,7 @@ import pytest
 
 from autograder.notebooks.html import sanitize_html
 from ds101.draw.sketch import sketch
+from ds101.draw.spacetime import arrange
 from ds101.history import Operation
 from ds101.text import call_text
 from ds101.trace import Event, Trace
@@ -254,3 +255,21 @@ def test_a_fault_of_several_nodes_has_a_plural_verb(run):
     for node in ("n2", "n3"):
         run.add("crash", node)
     assert "n2 and n3: crash" in run.sketch(timed=False, focus=run.message("n1", "n2", "Beat")).text
+
+
+@pytest.mark.parametrize(("reason", "words"), [("no handler", "has no handler"), ("malformed", "is malformed")])
+def test_a_message_that_its_receiver_refuses_arrives_and_is_not_called_lost(run, reason, words):
+    fields = {"src": "n2", "dst": "n1", "type": "Price"}
+    run.add("drop", "n1", run.add("send", "n2", **fields), detail=reason, **fields)
+    trace = Trace(run.events)
+
+    picture = run.sketch()
+    assert picture.text == (f"n2 → n1: Price() {words}",)
+    tip = ET.fromstring(picture.svg).find(".//{*}polygon").get("points").partition(",")[0]
+    assert float(tip) == pytest.approx(float(labels(picture)["n1"].get("x")), abs=0.1)
+
+    diagram = arrange(trace)
+    assert [(arrow.ends, arrow.x1) for arrow in diagram.arrows] == [("head", diagram.layout.lanes["n1"])]
+    assert f"Price {words}" in trace.svg()
+    assert "lost" not in trace.svg()
+    assert f"✗ {reason}" in trace.text()
