@@ -1,4 +1,4 @@
-"""Workloads and measurements for the five architectures of chapter 09.
+"""Workloads and measurements for the five architectures of chapter 09, and the check of the reader's gateway.
 
 >>> len(photo_requests(20, seed=1))
 20
@@ -6,16 +6,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from functools import partial
+from itertools import chain
 from math import ceil
 from random import Random
 from typing import TYPE_CHECKING
 
+from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw import requests
 from ds101.draw.picture import Picture
+from ds101.event import Event
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
 from ds101.examples.fleet import Job, Worker
 from ds101.examples.orders import Here, Order, Packed, Packer, Queue
 from ds101.examples.pages import SERVICES, Page, Shown, shop
-from ds101.history import Call, History, Workload, crowd
+from ds101.history import Call, History, Operation, Workload, crowd
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation
@@ -28,6 +34,8 @@ SHORT_SECONDS, LONG_SECONDS = 0.005, 0.2
 PHOTOS = 100
 ROUND_SECONDS = 0.05
 MAX_ROUNDS = 60
+REVIEWS_PAUSE = (0.2, 0.7)
+MAX_PAGE_SECONDS = 0.1
 
 
 class Customer(Node):
@@ -48,24 +56,72 @@ def browsing() -> Workload:
     return crowd(3, [Call("gateway", Page(), after=0.05)] * 12)
 
 
+def degrades_gracefully(gateway: type[Node]) -> Outcome:
+    """Check that a gateway replies once and in time to each request, with the parts that have arrived."""
+    create = partial(Simulation, shop() | {"gateway": gateway}, seed=1)
+    without_reviews = simulate(create, partial(_request_page, ["reviews"]))
+    others = (simulate(create, trial) for trial in (partial(_request_page, ["photos", "reviews"]), _browse))
+    return first_unsolved(chain([without_reviews], others)) or without_reviews
+
+
 def check_gateway(gateway: type[Node]) -> Picture:
     """Simulate a pause of the reviews service, print whether the gateway degrades gracefully, and draw the run."""
     with Simulation(shop() | {"gateway": gateway}, seed=1) as world:
-        world.later(0.2, lambda: world.pause("reviews"))
-        world.later(0.7, lambda: world.resume("reviews"))
-        history = world.run(browsing())
-    slowest = f"the slowest page took {1000 * max(history.waits, default=0):.0f} ms"
-    if history.answered < 1:
-        print("✗ Not solved: some requests got no reply.")
-    elif max(history.waits) > 0.1:
-        print(f"✗ Not solved: {slowest}.")
-    elif {operation.reply.parts for operation in history} != {len(SERVICES) - 1, len(SERVICES)}:
-        print("✗ Not solved: a page should have two parts during the pause, and three otherwise.")
-    elif len(world.trace.filter(types=[Shown], kinds=["send"])) > len(history):
-        print("✗ Not solved: the gateway replied twice to the same request.")
-    else:
-        print(f"✓ Solved: {slowest}.")
-    return requests(history, spans={"reviews is paused": (0.2, 0.7)}, title="Page requests with your gateway")
+        result = _browse(world)
+    print(f"{'✓ Solved' if result else '✗ Not solved'}: {result.headline[0].lower()}{result.headline[1:]}")
+    return requests(world.history, spans={"reviews is paused": REVIEWS_PAUSE}, title="Page requests with your gateway")
+
+
+def _request_page(paused: Sequence[str], world: Simulation) -> CheckResult:
+    for service in paused:
+        world.pause(service)
+    (call,) = world.run({"ada": [Call("gateway", Page())]})
+    situation = f"With {' and '.join(paused)} paused"
+    expected = Shown(len(SERVICES) - len(paused))
+    if call.outcome != "ok":
+        # The request's last message went to a handler that was given, whereas the reader wrote that of the deadline.
+        deadlines = [event for event in world.trace if event.kind == "fire" and event.node == "gateway"]
+        headline = f"{situation}, Ada got no reply, but she should have gotten `{expected}`."
+        return broken(headline, about=[*deadlines[:1], call])
+    if call.reply != expected:
+        return broken(f"{situation}, Ada got `{call.reply}`, but she should have gotten `{expected}`.", about=call)
+    return holds(f"{situation}, Ada still got a page with {expected.parts} parts after {_milliseconds(call)}.")
+
+
+def _browse(world: Simulation) -> CheckResult:
+    world.later(REVIEWS_PAUSE[0], lambda: world.pause("reviews"))
+    world.later(REVIEWS_PAUSE[1], lambda: world.resume("reviews"))
+    history = world.run(browsing())
+    if unanswered := [call for call in history if call.outcome != "ok"]:
+        return broken("A customer got no reply, but every request should get a page.", about=unanswered[0])
+    slowest = max(history, key=_wait)
+    took = f"The slowest page took {_milliseconds(slowest)}"
+    if _wait(slowest) > MAX_PAGE_SECONDS:
+        return broken(f"{took}, but it should have been sent at its deadline.", about=slowest)
+    sizes = {len(SERVICES) - 1, len(SERVICES)}
+    if {call.reply.parts for call in history} != sizes:
+        wrong = next((call for call in history if call.reply.parts not in sizes), history[0])
+        rule = "a page should have two parts during the pause, and three otherwise"
+        return broken(f"A customer got `{wrong.reply}`, but {rule}.", about=wrong)
+    replies = world.trace.filter(types=[Shown], kinds=["send"])
+    if len(replies) > len(history):
+        first: dict[str, Event] = {}
+        for reply in replies:  # Each call has its own address.
+            if first.setdefault(reply.dst, reply) is not reply:
+                break
+        headline = "The gateway replied twice to the same request, but a customer should get only one page."
+        # The handler that replied first should have prevented the second reply.
+        triggers = [event for event in world.trace if event.id == first[reply.dst].cause]
+        return broken(headline, about=[*triggers, first[reply.dst], reply])
+    return holds(f"{took}.")
+
+
+def _wait(call: Operation) -> float:
+    return (call.ended or call.began) - call.began
+
+
+def _milliseconds(call: Operation) -> str:
+    return f"{1000 * _wait(call):.0f} ms"
 
 
 def job_latencies(balancer: type[Node]) -> dict[str, list[float]]:

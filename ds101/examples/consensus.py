@@ -10,12 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any, NamedTuple
 
+from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw.picture import Picture
 from ds101.errors import Mistake
 from ds101.event import Event
 from ds101.examples.box_rows import BLUE, GREEN, ORANGE, PURPLE, Box, Panel, Row, box_rows
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.history import Call
+from ds101.model.messages import Message
+from ds101.model.node import Node
+from ds101.simulation import Simulation
 from ds101.trace import Trace
 
 TERM_COLORS = (BLUE, PURPLE, GREEN, ORANGE)  # The player uses the same colors.
@@ -35,26 +42,82 @@ def value_rule(proposer: object, own_value: str, promises: Sequence[Promise]) ->
     return latest.accepted_value if latest.accepted_ballot else own_value
 
 
+_NOTHING, _OLDER, _NEWER = Promise(12, 0, ""), Promise(12, 1, "C4"), Promise(12, 11, "B2")
+_OWN_VALUE = "D7"
+_CASES = (  # The promises of n1 and n2 for the first ballot of p2.
+    (_NOTHING, _NOTHING),
+    (_OLDER, _NOTHING),
+    (_NOTHING, _OLDER),
+    (_OLDER, _NEWER),
+    (_NEWER, _OLDER),
+    (Promise(12, 1, "B2"), Promise(12, 11, "C4")),
+)
+_EXAMPLE = (Promise(12, 1, "A1"), _NEWER)  # This is the case in the chapter's picture.
+
+
+def follows_the_value_rule(proposer: type[Node], acceptor: type[Node], propose: type[Message]) -> Outcome:
+    """Check that a proposer picks the right value in ballots whose acceptors have voted before.
+
+    Args:
+        proposer: A subclass of the chapter's proposer.
+        acceptor: The chapter's acceptor, which keeps its state in `promised` and `accepted`.
+        propose: The chapter's request to a proposer.
+    """
+
+    def run_ballot(promises: Sequence[Promise]) -> Outcome:
+        first, second = (_having_voted(acceptor, promise) for promise in promises)
+        nodes = {"p2": proposer, "n1": first, "n2": second, "n3": acceptor}
+        create = partial(Simulation, nodes, seed=1, latency=0.005)
+        return simulate(create, partial(_propose, propose(_OWN_VALUE), promises))
+
+    return first_unsolved(map(run_ballot, _CASES)) or run_ballot(_EXAMPLE)
+
+
+def _having_voted(acceptor: type[Node], promise: Promise) -> type[Node]:
+    """Return an acceptor class that starts with the vote that a promise reports."""
+
+    def start(self: Any) -> None:
+        self.promised = promise.accepted_ballot
+        self.accepted = (promise.accepted_ballot, promise.accepted_value)
+
+    return type(acceptor.__name__, (acceptor,), {"start": start})
+
+
+def _propose(request: Message, promises: Sequence[Promise], world: Simulation) -> CheckResult:
+    world.crash("n3")
+    (call,) = world.run({"bob": [Call("p2", request)]})
+    if call.outcome != "ok":
+        return broken(f"Bob asked p2 for gate {_OWN_VALUE}, but he got no reply.", about=call)
+    first, second = (
+        f"{promise.accepted_value} from ballot {promise.accepted_ballot}" if promise.accepted_ballot else "no vote"
+        for promise in promises
+    )
+    reports = f"Bob asked for {_OWN_VALUE}. The promise of n1 reported {first}, and that of n2 reported {second}."
+    expected = value_rule(None, _OWN_VALUE, promises)
+    arrivals = world.trace.filter(types=["Promise"], kinds=["deliver"]).events
+    proposals = [event for event in world.trace.filter(types=["Accept"], kinds=["send"]) if event.dst == "n1"]
+    about = (*reversed(arrivals), *proposals)  # The handler of the last promise calls `pick_value`.
+    if call.reply.value != expected:
+        headline = f"p2 proposed `{call.reply.value!r}`, but it should have proposed `{expected!r}`."
+        return broken(f"{headline}\n{reports}", about=about)
+    headline = f"p2 picked the right value in every ballot, and here it adopts {expected}."
+    return replace(holds(f"{headline}\n{reports}"), about=about)
+
+
 def check_value_rule(proposer: type[Any]) -> str:
-    """Test the `pick_value` method of a proposer class, and return a report of the first wrong result, if any."""
-    nothing, older, newer = Promise(31, 0, ""), Promise(31, 11, "C4"), Promise(31, 22, "B2")
-    cases = [
-        [nothing, nothing],
-        [older, nothing],
-        [nothing, older],
-        [older, newer],
-        [newer, older],
-        [Promise(31, 11, "B2"), Promise(31, 22, "C4")],
-    ]
+    """Test the `pick_value` method of a proposer class, and return a report of the first wrong result, if any.
+
+    This has the cases of `follows_the_value_rule`, but it calls the method directly, so it needs no acceptors.
+    """
     node = object.__new__(proposer)  # Only a runtime may construct a node, but this method needs no runtime.
-    for promises in cases:
-        expected, actual = value_rule(None, "D7", promises), node.pick_value("D7", list(promises))
+    for promises in _CASES:
+        expected, actual = value_rule(None, _OWN_VALUE, promises), node.pick_value(_OWN_VALUE, list(promises))
         if actual != expected:
             return (
                 f"Not solved yet: pick_value returned {actual!r} instead of {expected!r} for\n"
-                f"  own_value = 'D7'\n  promises  = [{promises[0]},\n               {promises[1]}]"
+                f"  own_value = {_OWN_VALUE!r}\n  promises  = [{promises[0]},\n               {promises[1]}]"
             )
-    return f"Solved: pick_value is correct in all {len(cases)} cases."
+    return f"Solved: pick_value is correct in all {len(_CASES)} cases."
 
 
 def draw_logs(recording: Trace, steps: Collection[int | str]) -> Picture:

@@ -6,13 +6,17 @@ correct board may count its retries, and then has infinitely many states.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from ds101.checks.result import CheckResult, broken, check, holds
 from ds101.draw import picture_of
-from ds101.errors import MessageStorm, Timeout
+from ds101.errors import Timeout
 from ds101.event import base_name
 from ds101.examples.board import Gate, Read, Write, Written
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
 from ds101.model.messages import Message
 from ds101.model.node import Node
 from ds101.simulation import Simulation
@@ -27,6 +31,7 @@ MAX_EVENTS = 100_000
 ROUNDS, ROUND_STEPS = 20, 200  # After a partition, the reads must become right within this many rounds...
 STABLE_ROUNDS = 3  # ...and stay right for this many.
 SHOWN_MESSAGES = 2  # The number of messages between nodes that the diagram shows after each request or fault.
+_HINT = "Which message could tell a follower about the write after the partition has healed?"
 
 
 class Outage(NamedTuple):
@@ -52,7 +57,22 @@ class _WrongReplyError(Exception):
     """A client got no reply, or the wrong one."""
 
 
-@check(hint="Which message could tell a follower about the write after the partition has healed?")
+class _StaleGateError(Exception):
+    """A node still returns an old gate long after a partition."""
+
+
+def converges(board: type[Node]) -> Outcome:
+    """Check that every node keeps replying during a partition, and eventually returns the latest gate.
+
+    Args:
+        board: The node class. Clients send their writes to n1.
+    """
+    create = partial(Simulation, board, seed=1, latency=0.01, most_events=MAX_EVENTS)
+    trials = (simulate(partial(create, n=size), partial(_survive, outages)) for size, outages in RUNS)
+    return first_unsolved(trials) or simulate(partial(create, n=2), _catch_up)
+
+
+@check(hint=_HINT)
 def check_convergence(board: type[Node]) -> CheckResult:
     """Every node must keep replying during a partition, and eventually return the latest gate.
 
@@ -62,15 +82,40 @@ def check_convergence(board: type[Node]) -> CheckResult:
     Returns:
         The verdict, with a diagram of the first run that failed.
     """
-    for size, outages in RUNS:
-        with Simulation(board, n=size, seed=1, latency=0.01, most_events=MAX_EVENTS) as world:
-            try:
-                for outage in outages:
-                    _write_during(outage, world)
-                    _await_gate(outage.gates[-1], world)
-            except (_WrongReplyError, MessageStorm) as problem:
-                return _failure(str(problem), world.trace)
+    outcome = converges(board)
+    if not outcome.is_solved:
+        return _failure(outcome.result.headline, outcome.result.trace or Trace([], []))
     return holds(f"Solved: in all {len(RUNS)} simulations, the nodes kept replying and converged on the latest gate.")
+
+
+def _survive(outages: Sequence[Outage], world: Simulation) -> CheckResult:
+    try:
+        for outage in outages:
+            _write_during(outage, world)
+            _await_gate(outage.gates[-1], world)
+    except _StaleGateError as problem:
+        # The given handler that returned the old gate is correct, so the card begins with the reader's own code.
+        timers = world.trace.filter(kinds=["fire"]).events[-1:]
+        own_event = timers or world.trace.filter(kinds=["start"], nodes=[LEADER]).events[:1]
+        lost = world.trace.filter(kinds=["drop"]).events[-1:]
+        last_write = world.history.of(WRITER)[-1]
+        return replace(broken(str(problem), about=[*own_event, world.history[-1], last_write, *lost]), hint=_HINT)
+    except _WrongReplyError as problem:
+        call = world.history[-1]
+        return broken(str(problem), about=call if call.outcome == "ok" else world.trace.filter(kinds=["invoke"])[-1])
+    return holds()
+
+
+def _catch_up(world: Simulation) -> CheckResult:
+    """Repeat the chapter's run, but end it as soon as n2 has the new gate, to keep its picture short."""
+    world.partition([LEADER], ["n2"])
+    _write("B2", world)
+    world.heal()
+    for _ in range(ROUNDS):
+        _advance(world, MINUTE, steps=1)
+        if _read("n2", world) == "B2":
+            break
+    return holds("The nodes kept replying during every partition, and all returned the latest gate after it healed.")
 
 
 def _write_during(outage: Outage, world: Simulation) -> None:
@@ -108,7 +153,7 @@ def _await_gate(latest: str, world: Simulation) -> None:
         if streak == STABLE_ROUNDS:
             return
     _read(stale_node, world)  # The diagram shows the last read.
-    raise _WrongReplyError(problem)
+    raise _StaleGateError(problem)
 
 
 def _advance(world: Simulation, seconds: Seconds, steps: int) -> None:

@@ -142,7 +142,11 @@ def served_in_time(server: type[Node], customer: Callable[[float], Steps]) -> di
         For each half second, the percentage of the customers who arrived then and had a reply within one second.
     """
     with Simulation(server, n=1, seed=1) as world:
-        history = _run_with_pause(world, customer)
+        return percent_served(run_with_pause(world, customer))
+
+
+def percent_served(history: History) -> dict[float, float]:
+    """Compute the result of `served_in_time` from the calls that `run_with_pause` returns."""
     served = [calls[-1].outcome == "ok" and calls[-1].ended - calls[0].began < 1 for calls in history.clients.values()]
     group = USERS_PER_SECOND // 2
     return {
@@ -165,7 +169,7 @@ def measure_load(server: type[Node], customer: Callable[[float], Steps]) -> Load
     with Simulation(server, n=1, seed=1) as world:
         for index in range(round(5 / CALL_TIMEOUT)):
             world.later((index + 0.5) * CALL_TIMEOUT, sample)
-        history = _run_with_pause(world, customer)
+        history = run_with_pause(world, customer)
     clients = history.clients.values()
 
     def rates(times: Iterable[float]) -> list[float]:
@@ -191,7 +195,8 @@ def load_over_time(server: type[Node], customer: Callable[[float], Steps]) -> Pi
     return draw_load(measure_load(server, customer), f"{server.__name__} before, during and after a one-second pause")
 
 
-def _run_with_pause(world: Simulation, customer: Callable[[float], Steps]) -> History:
+def run_with_pause(world: Simulation, customer: Callable[[float], Steps]) -> History:
+    """Let customers arrive for five seconds, pause n1 from second 1 to second 2, and return their calls."""
     world.later(PAUSE[0], lambda: world.pause("n1"))
     world.later(PAUSE[1], lambda: world.resume("n1"))
     return world.run(crowd(5 * USERS_PER_SECOND, lambda number: customer(number / USERS_PER_SECOND)))
