@@ -44,7 +44,9 @@ class Trace(Sequence[Event]):
 
     Args:
         events: The events, in any order.
-        nodes: The lanes of the diagram, in order. By default, they are the nodes and clients that have events.
+        nodes: The lanes of the diagram, in order. By default, they are the nodes and clients that have events. If all
+            clients come last, as in the trace of a run, a diagram moves them to the left, and keeps each side of a
+            partition together. Use `with_events` to fix any order.
         cut: The number of old events that were discarded to bound memory use.
         timed: If false, only the order of the events is meaningful, and their times are not shown.
         known: Names that `filter` accepts even if no event mentions them. Without `known` or `nodes`, the trace cannot
@@ -54,6 +56,7 @@ class Trace(Sequence[Event]):
     # A trace from `trace_so_far` shares a list with its simulation, and copies its events only when it needs them all.
     _shared: tuple[list[Event], range] | None = None
     _whole: Trace | None = None
+    has_lane_order = False  # Whether `with_events` has fixed the order of the lanes. It is not part of the digest.
 
     def __init__(
         self,
@@ -171,14 +174,17 @@ class Trace(Sequence[Event]):
             tests.append(lambda e: e.at < before)
         kept = [event for event in self.events if all(test(event) for test in tests)]
         lanes = self.nodes if nodes is None else [node for node in self.nodes if node in nodes]
-        return self.with_events(kept, lanes)
+        return self.with_events(kept, lanes, in_order=False)
 
-    def with_events(self, events: Iterable[Event], nodes: Sequence[str] | None = None) -> Trace:
+    def with_events(
+        self, events: Iterable[Event], nodes: Sequence[str] | None = None, *, in_order: bool = True
+    ) -> Trace:
         """Return a trace with the same nodes and settings, but only the given events.
 
         Args:
             events: A subset of this trace's events.
             nodes: The lanes of the new trace, if they differ from this one's.
+            in_order: Draw `nodes` exactly in the given order, including clients. If false, they only select the lanes.
 
         Returns:
             A new trace.
@@ -186,6 +192,7 @@ class Trace(Sequence[Event]):
         lanes = self.nodes if nodes is None else nodes
         part = Trace(events, lanes, self.cut, timed=self.timed, known=self._all_names)
         part._whole = self.whole
+        part.has_lane_order = self.has_lane_order or (in_order and nodes is not None)
         return part
 
     @cached_property

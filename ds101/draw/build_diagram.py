@@ -41,16 +41,13 @@ def diagram_model(trace: Events, *, in_report: bool = False, refusals_arrive: bo
         else:
             builder.add(event)
     _note_missing_ends(builder.paths_by_send, trace, in_report)
-    all_lanes = [*trace.nodes, *([extra_lane] if builder.has_hidden_nodes else [])]
-    lanes = [lane for lane in all_lanes if lane in builder.clients] + [
-        lane for lane in all_lanes if lane not in builder.clients
-    ]
+    lanes = [*trace.nodes, *([extra_lane] if builder.has_hidden_nodes else [])]
     others = frozenset([extra_lane] if builder.has_hidden_nodes else [])
     return DiagramModel(
         builder.steps,
         builder.message_paths,
         lanes,
-        frozenset(builder.clients & set(all_lanes)),
+        frozenset(builder.clients & set(lanes)),
         others,
         trace.cut,
         trace.timed,

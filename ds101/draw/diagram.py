@@ -75,7 +75,7 @@ class DiagramModel:
 
     steps: list[Step]
     message_paths: list[MessagePath]  # In the order in which they were sent.
-    lanes: Sequence[str]  # Clients come first, because they are at the edge of the system.
+    lanes: Sequence[str]  # A diagram reorders them once it knows which steps it shows.
     clients: frozenset[str]
     others: frozenset[str]  # Extra lanes for senders and receivers that a filter removed.
     discarded_events: int  # The number of old events that the trace discarded to bound its memory use.

@@ -18,6 +18,7 @@ class Part(NamedTuple):
     nodes: tuple[str, ...]
     cut: int
     timed: bool
+    has_lane_order: bool
     whole: Events
     step_numbers: Mapping[str, int]
 
@@ -39,4 +40,7 @@ def limit_lanes(trace: Events) -> tuple[Events, str | None]:
     events = [e for e in trace.events if e.node in kept and base_name(e.src) in kept and base_name(e.dst) in kept]
     example = ", ".join(f'"{lane}"' for lane in trace.nodes[:2])
     heading = f"{len(lanes)} of {len(trace.nodes):,} lanes. Choose others: trace.filter(nodes=[{example}])"
-    return Part(tuple(events), tuple(lanes), trace.cut, trace.timed, trace.whole, trace.step_numbers), heading
+    part = Part(
+        tuple(events), tuple(lanes), trace.cut, trace.timed, trace.has_lane_order, trace.whole, trace.step_numbers
+    )
+    return part, heading

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from itertools import pairwise
 
 from ds101.draw import svg
+from ds101.draw.lane_order import cuts_in, ordered_lanes
 from ds101.draw.picture import Picture
 from ds101.draw.sketch_canvas import (
     AMBER,
@@ -23,7 +24,7 @@ from ds101.draw.sketch_canvas import (
     message_lines,
     without_names,
 )
-from ds101.draw.sketch_moments import FAULTS, Moment, clock_notes, sides_of
+from ds101.draw.sketch_moments import FAULTS, Moment, clock_notes
 from ds101.draw.sketch_rows import Row, lanes_of
 from ds101.draw.sketch_selection import Selection, is_rejection
 from ds101.draw.text_format import fit, wrap
@@ -50,7 +51,9 @@ class ExchangeSketch:
         shows_time = trace.timed and self._has_wait()
         self.times = [f"{row[0].event.at:.3f} s" if shows_time else "" for row in selection.rows]
         self.left = 2 + max(map(label_width, self.times))
-        lanes = self._ordered(lanes_of(selection.rows).union(trace.nodes if len(trace.nodes) <= FEW_LANES else ()))
+        names = lanes_of(selection.rows).union(trace.nodes if len(trace.nodes) <= FEW_LANES else ())
+        self.cuts = cuts_in([moment.event for moment in self.shown], names)
+        lanes = self._ordered(names, trace)
         # The outer lanes are close to the edges, so that most labels fit between two lanes.
         width = WIDTH - self.left
         margin = min(max([FONT, *map(label_width, lanes)]) / 2 + 8, width / max(2 * len(lanes), 1))
@@ -65,11 +68,12 @@ class ExchangeSketch:
         times = [moment.event.at for moment in self.shown]
         return max(times) - min(times) >= LONG_WAIT or any(moment.kind in ("fire", "info") for moment in self.shown)
 
-    def _ordered(self, lanes: Iterable[str]) -> list[str]:
-        """Put the clients first, and keep each side of the last partition together."""
+    def _ordered(self, names: Collection[str], trace: Events) -> list[str]:
+        lanes = sorted(names, key=by_number)
+        if trace.has_lane_order:
+            return [lane for lane in dict.fromkeys([*trace.nodes, *lanes]) if lane in names]
         clients = {each.root.event.node for each in self.shown if each.root.kind == "invoke"}
-        sides = {lane: side for each in self.shown for lane, side in sides_of(each.event).items()}
-        return sorted(lanes, key=lambda lane: (lane not in clients, sides.get(lane, -1), by_number(lane)))
+        return ordered_lanes(lanes, clients, self.cuts)
 
     def picture(self) -> Picture:
         """Draw the sketch."""
@@ -250,6 +254,5 @@ class ExchangeSketch:
                 self.canvas.stroke([complex(x, top), complex(x, bottom)], "card", 3, "4 2", "lanes")
 
     def _walls(self, fault: Event) -> list[float]:
-        sides = sides_of(fault)
-        neighbors = pairwise(lane for lane in self.x if lane in sides)
-        return [self.x[right] - self.spacing / 2 for left, right in neighbors if sides[left] != sides[right]]
+        lanes = [lane for cut in self.cuts if cut.id == fault.id for lane in cut.walls(list(self.x))]
+        return [self.x[lane] - self.spacing / 2 for lane in lanes]

@@ -17,6 +17,7 @@ from ds101.draw.collision import SlantedBox
 from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.label_placement import UNREADABLE, Label, place_labels
 from ds101.draw.lane_limit import limit_lanes
+from ds101.draw.lane_order import Cut, cuts_in, has_chosen_order, ordered_lanes
 from ds101.draw.layout import LINE, Layout, lay_out, lay_out_columns, settle
 from ds101.draw.paint_lanes import (
     lane_tag_heights,
@@ -27,11 +28,12 @@ from ds101.draw.paint_lanes import (
     paint_walls,
 )
 from ds101.draw.paint_steps import assign_colors, paint_arrow, paint_label, paint_step
-from ds101.draw.selection import Selection, select
+from ds101.draw.selection import Gap, Selection, select
 from ds101.draw.spans import Spans, spans_of
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, document, rectangle, text
 from ds101.event import Events
+from ds101.event_pairs import fault_intervals
 from ds101.gc_pause import gc_paused
 from ds101.text import plain
 
@@ -150,21 +152,36 @@ def arrange(
     message_paths = [
         message_path for message_path in model.message_paths if message_path.tail in shown or message_path.head in shown
     ]
+    cuts = _visible_cuts(trace, model, selection)
+    if not has_chosen_order(trace, model.clients):
+        model.lanes = ordered_lanes(model.lanes, model.clients, cuts)
+    walls = {cut.id: list(cut.walls(columns or model.lanes)) for cut in cuts}
     if columns:
         layout = lay_out_columns(columns, selection.items, width)
     else:
         widest_labels = [_widest_label(message_path) for message_path in message_paths]
         layout = lay_out(model, selection.items, width, widest_labels, bool(title))
-    spans, arrows = _avoid_markers(selection, message_paths, layout)
+    spans, arrows = _avoid_markers(selection, message_paths, layout, walls)
     labels = place_labels(arrows, layout, _occupied_boxes(layout))
     for attempt in range(MAX_ATTEMPTS):
         crowded = _crowded_rows(labels, include_cramped=attempt == 0 and len(labels) <= FEW_LABELS)
         if not crowded:
             break
         _add_space(layout, dict.fromkeys(crowded, LINE))
-        spans, arrows = _avoid_markers(selection, message_paths, layout)
+        spans, arrows = _avoid_markers(selection, message_paths, layout, walls)
         labels = place_labels(arrows, layout, _occupied_boxes(layout))
     return Arrangement(model, selection, message_paths, layout, spans, arrows, labels)
+
+
+def _visible_cuts(trace: Events, model: DiagramModel, selection: Selection) -> list[Cut]:
+    """Return the partitions that have a wall in the diagram, each with the messages that are drawn beside it."""
+    shown = {event.id for item in selection.items if isinstance(item, Step) for event in item.events}
+    standing = fault_intervals((step.head for step in selection.before), kind="partition")
+    faults = {partition.begin.id for partition in standing if partition.end is None}
+    gaps = (item for item in selection.items if isinstance(item, Gap))
+    faults.update(step.head.id for gap in gaps for step in gap.steps if not step.lane)
+    events = [event for event in trace.events if event.id in shown or event.cause in shown or event.id in faults]
+    return cuts_in(events, model.lanes, min(model.others, default=""))
 
 
 def _widest_label(message_path: MessagePath) -> str:
@@ -177,11 +194,11 @@ def _widest_label(message_path: MessagePath) -> str:
 
 
 def _avoid_markers(
-    selection: Selection, message_paths: Sequence[MessagePath], layout: Layout
+    selection: Selection, message_paths: Sequence[MessagePath], layout: Layout, walls: Mapping[str, Sequence[str]]
 ) -> tuple[Spans, list[Arrow]]:
     """Compute the spans and arrows, adding space to rows until no arrow crosses an unrelated step's marker."""
     for attempt in range(MAX_ATTEMPTS):
-        spans = spans_of(layout, selection.before)
+        spans = spans_of(layout, selection.before, walls)
         arrows = build_arrows(message_paths, layout, spans.walls)
         rows = clearance_by_row(arrows, layout)
         if not rows or attempt == MAX_ATTEMPTS - 1:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
-from typing import Any
 
 from ds101.draw.arrows import Wall
 from ds101.draw.build_diagram import OUTCOMES
@@ -52,9 +50,15 @@ class Spans:
     calls: list[Call] = field(default_factory=list)
 
 
-def spans_of(layout: Layout, before: Sequence[Step]) -> Spans:
-    """Find the intervals in a layout, given the steps that came `before` the diagram begins."""
-    tracker = _SpanTracker(layout)
+def spans_of(layout: Layout, before: Sequence[Step], walls: Mapping[str, Sequence[str]]) -> Spans:
+    """Find the intervals in a layout.
+
+    Args:
+        layout: The positions of the lanes and steps.
+        before: The steps that came before the diagram begins.
+        walls: The lanes that have a wall on their left, by the ID of the event that began the partition.
+    """
+    tracker = _SpanTracker(layout, walls)
     for step in before:
         tracker.add(step, layout.top)
     for y, step in _in_order(layout):
@@ -74,8 +78,9 @@ def _in_order(layout: Layout) -> Iterator[tuple[float, Step]]:
 
 
 class _SpanTracker:
-    def __init__(self, layout: Layout) -> None:
+    def __init__(self, layout: Layout, walls: Mapping[str, Sequence[str]]) -> None:
         self.layout = layout
+        self._walls = walls
         self.spans = Spans()
         self._since = dict.fromkeys(layout.lanes, layout.top)
         self._state = dict.fromkeys(layout.lanes, "up")
@@ -134,13 +139,7 @@ class _SpanTracker:
         body = partition.body
         top = self._heights[partition.id]
         sides, one_way = format_sides(body), bool(body.get("one_way"))
-        for x in _between_sides(body, self.layout):
+        for lane in self._walls.get(partition.id, ()):
+            x = self.layout.lanes[lane] - self.layout.gap / 2
             overlapping = [wall for wall in self.spans.walls if abs(wall.x - x) < WALL and wall.bottom > top]
             self.spans.walls.append(Wall(x + WALL * 0.6 * len(overlapping), top, bottom, sides, one_way))
-
-
-def _between_sides(body: Mapping[str, Any], layout: Layout) -> list[float]:
-    """Return the x coordinates between the neighboring lanes that a partition separates, skipping unlisted lanes."""
-    side_of = {str(node): number for number, side in enumerate(body.get("sides", [])) for node in side}
-    listed = [lane for lane in layout.lanes if lane in side_of]
-    return [layout.lanes[right] - layout.gap / 2 for left, right in pairwise(listed) if side_of[left] != side_of[right]]

@@ -18,6 +18,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ds101.draw.lane_order import cuts_in, has_chosen_order, ordered_lanes
 from ds101.event import Event, Events, base_name
 from ds101.event_pairs import fault_intervals
 from ds101.live.replicated_logs import ReplicatedLogs
@@ -50,6 +51,7 @@ def tape(trace: Events, fields: Sequence[str] | None, *, complete: bool = True) 
     writer = TapeWriter(trace.nodes, fields, timed=trace.timed)
     writer.logs = ReplicatedLogs(from_messages=complete and not trace.cut)
     writer.add(trace.events)
+    writer.has_lane_order = has_chosen_order(trace, writer.clients)
     return writer.rows(trace.cut)
 
 
@@ -61,8 +63,9 @@ class TapeWriter:
         self.events: list[Event] = []
         self.omitted = 0  # The number of events beyond MAX_EVENTS.
         self.logs = ReplicatedLogs()
+        self.clients: set[str] = set()
+        self.has_lane_order = False
         self._numbers: dict[str, int] = {}  # Row numbers by event ID.
-        self._clients: set[str] = set()
         self._latest_rows: dict[str, int] = {}  # The latest row of each node.
         self._timeouts = Timeouts()
 
@@ -80,7 +83,7 @@ class TapeWriter:
             self.events.append(event)
             self._timeouts.add(event, row)
             self.logs.add(event, row)
-            self._clients.update(base_name(end) for end in (event.src, event.dst) if "." in end)
+            self.clients.update(base_name(end) for end in (event.src, event.dst) if "." in end)
 
     def restarted(self) -> TapeWriter:
         """Return a new tape that contains only the events needed to show each node's current state."""
@@ -120,9 +123,10 @@ class TapeWriter:
         for row, shown, roles in changes:
             values.append((row - previous_row, shown, roles))
             previous_row = row
+        names = [*self.nodes, *sorted(self.clients.difference(self.nodes))]
         return {
-            "nodes": [*self.nodes, *sorted(self._clients.difference(self.nodes))],
-            "clients": sorted(self._clients),
+            "nodes": names,
+            "clients": sorted(self.clients),
             "timed": self.timed,
             "left": self.omitted + discarded,
             "tables": {name: list(table) for name, table in tables.items()},
@@ -132,7 +136,23 @@ class TapeWriter:
             "cuts": list(self._cuts()),
             "timeout": self._timeouts.encoded() if self.timed else None,
             "logs": self.logs.encoded(),
+            **self._lanes(names),
         }
+
+    def _lanes(self, names: list[str]) -> dict[str, Any]:
+        """Return the order of the lanes and each partition's sides, unless the names and the cuts can serve as those.
+
+        The ring keeps the order of the names, so that its nodes stay in place when a partition begins.
+        """
+        cuts = cuts_in(self.events, names)
+        order = names
+        if not self.has_lane_order and ordered_lanes(names, (), cuts) != names:
+            order = ordered_lanes(names, self.clients, cuts)
+        # The viewer draws a wall before the first lane of a side, which may have to be a client.
+        sides = [cut.sides | cut.walls(order) for cut in cuts]
+        if order == names and sides == [cut.sides for cut in cuts]:
+            return {}
+        return {"lanes": {"order": order, "sides": sides}}
 
     def _cuts(self) -> Iterator[list[Any]]:
         """Yield each partition's first row, its last row or -1, its sides, and whether it is one-way."""

@@ -66,7 +66,7 @@ def excerpt(trace: Trace, operations: Sequence[Operation]) -> tuple[Trace, list[
         f"Time runs downward. The diagram shows {len(shown)} of the trace's {counted(len(transfers), 'message')}, "
         "chosen by their values and their timing. Repeated messages are omitted. Point at an arrow for details.",
     )
-    return Trace([*_without_distant_causes(events), *faults], [*clients, *_lane_order(nodes, events, faults)]), notes
+    return Trace([*_without_distant_causes(events), *faults], [*_lane_order(nodes, events, faults), *clients]), notes
 
 
 def _is_internal(transfer: Transfer) -> bool:

@@ -197,4 +197,4 @@ def without_replies(trace: Trace) -> Trace:
 
 def _with_events(trace: Trace, events: list[Event]) -> Trace:
     lanes = {*NODES, *(event.node for event in events)}
-    return trace.with_events(events, [lane for lane in trace.nodes if lane in lanes])
+    return trace.with_events(events, [lane for lane in trace.nodes if lane in lanes], in_order=False)

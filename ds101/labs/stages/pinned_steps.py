@@ -46,7 +46,8 @@ def _steps(shown: Trace, whole: Trace, pinned: Mapping[str, str]) -> tuple[str, 
     events = [kept.pop(event.id) for event in whole if event.id in kept]
     events += kept.values()  # A filter may also have added events of its own.
     lanes = {*shown.nodes, *(event.node for event in events if event.id in triggers)}
-    return steps_of(whole.with_events(events, [node for node in whole.nodes if node in lanes]), pinned=pinned)
+    part = whole.with_events(events, [node for node in whole.nodes if node in lanes], in_order=False)
+    return steps_of(part, pinned=pinned)
 
 
 def _steps_of_short_run(shown: Trace) -> list[str]:

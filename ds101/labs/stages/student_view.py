@@ -58,7 +58,7 @@ def as_student_sees(shown: Trace, lab: str, classes: NodeClasses) -> Trace:
     # A list of steps takes some events from the whole run, so that must be converted too.
     whole = relabeled(shown.whole, labels)
     whole = Trace(_visible_events(whole, classes), whole.nodes, whole.cut, timed=whole.timed)
-    return whole.with_events(_visible_events(relabeled(shown, labels), classes), shown.nodes)
+    return whole.with_events(_visible_events(relabeled(shown, labels), classes), shown.nodes, in_order=False)
 
 
 def recording_as_student_sees(recording: Recording, labels: Labels, classes: NodeClasses) -> Recording:

@@ -26,7 +26,7 @@ function visiblePart(view, flight, progress) {
 
 export function drawLanes(view, pen) {
   const { run, time, row } = view,
-    { names } = run,
+    names = run.lanes?.order ?? run.names,
     { area } = pen,
     pitch = Math.min(140, (area.width - 24) / names.length),
     laneX = new Map(names.map((name, number) => [name, area.x + pitch * (number - (names.length - 1) / 2)])),
@@ -47,9 +47,11 @@ export function drawLanes(view, pen) {
     pen.line([at(name, time), { x, y: bottom }], { stroke: "--edge", alpha: 0.6 });
   }
   pen.clip(body);
-  for (const cut of view.viewpoint ? [] : run.cuts)
-    if (cut.row <= row && cut.end > earliest)
-      drawWalls(pen, names, cut.sides, pitch, (name) => [at(name, cut.begin), at(name, Math.min(cut.end, time))]);
+  for (const [number, cut] of view.viewpoint ? [] : run.cuts.entries()) {
+    if (cut.row > row || cut.end <= earliest) continue;
+    const sideOf = (name) => run.lanes?.sides[number][name] ?? cut.sides.findIndex((side) => side.includes(name));
+    drawWalls(pen, names, sideOf, pitch, (name) => [at(name, cut.begin), at(name, Math.min(cut.end, time))]);
+  }
   const taken = names.flatMap((name) => drawLane(view, pen, name, earliest, at)),
     isRoomy = pitch > 20,
     labels = [];
@@ -76,10 +78,10 @@ export function drawLanes(view, pen) {
 }
 
 // Tints each lane with the color of its side, and draws a wall between neighbors on different sides.
-function drawWalls(pen, names, sides, pitch, endsOf) {
+function drawWalls(pen, names, sideOf, pitch, endsOf) {
   let previous = -1;
   for (const name of names) {
-    const side = sides.findIndex((members) => members.includes(name)),
+    const side = sideOf(name),
       ends = endsOf(name);
     if (side < 0) continue;
     pen.line(ends, { stroke: sideColor(side), width: pitch, alpha: 0.07, cap: "butt" });

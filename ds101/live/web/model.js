@@ -47,6 +47,7 @@ export class Run {
     const { cols, tables, values } = tape;
     this.tape = { ...this.tape, ...tape };
     this.names = tape.nodes;
+    this.lanes = tape.lanes;
     let at = this.count ? Math.round(1e6 * this.at[this.count - 1]) : 0;
     cols.at.forEach((after, index) => {
       const row = this.count++;

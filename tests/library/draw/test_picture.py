@@ -188,8 +188,8 @@ def test_a_partition_is_drawn_between_its_sides_until_it_heals():
 def test_a_partition_of_interleaved_lanes_is_drawn_at_every_boundary():
     run = Run("n1", "n2", "n3", "n4")
     run.event("partition", "", body={"sides": [["n1", "n3"], ["n2"]], "one_way": True, "fault": "p"})
-    run.message("n4", "n1", "Ping")
-    picture = arrange(run.trace())
+    trace = run.trace()
+    picture = arrange(trace.with_events(trace, nodes=run.nodes))
     lanes = picture.layout.lanes
     left, right = sorted(wall.x for wall in picture.spans.walls)
     assert lanes["n1"] < left < lanes["n2"] < right < lanes["n3"]
