@@ -102,12 +102,14 @@ class Simulation(World):
         """The virtual time, in seconds since the simulation began."""
         return self._simulated.queue.now
 
-    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None) -> Live:
+    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None, autoplay: bool = False) -> Live:
         """Show the simulation as an animated view in which you can click nodes, links and messages.
 
         Args:
             fields: The attributes to display inside each node. The simulation must be watching them.
             slow: The factor by which to slow down playback.
+            autoplay: Whether to play without a click while the view is on the screen, unless the user's system asks
+                for reduced motion.
 
         Returns:
             The view, which advances the simulation as it plays.
@@ -116,7 +118,7 @@ class Simulation(World):
         from ds101.simulation.live_source import SimulationSource
 
         fields = shown_names(fields, self._watched, self._node_classes.values())
-        return Live(SimulationSource(self, self._simulated, self._recreate), fields, slow)
+        return Live(SimulationSource(self, self._simulated, self._recreate), fields, slow, autoplay)
 
     def later(self, seconds: Seconds, action: Callable[[], object]) -> None:
         """Schedule an action. It runs only while a method such as `wait` or `call` is waiting.

@@ -1,4 +1,4 @@
-"""A player opens on a frame with a message in flight, and plays by itself only on the website."""
+"""A player opens on a frame with a message in flight, and plays by itself only on the website or on request."""
 
 import pytest
 
@@ -45,6 +45,13 @@ def test_on_the_website_it_plays_while_in_view_until_the_visitor_pauses_it(offli
     page.get_by_role("button", name="Pause").click()
     page.evaluate("scrollTo(0, 0), new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
     assert not page.evaluate(SCROLL)
+
+
+@pytest.mark.parametrize("motion", ["no-preference", "reduce"])
+def test_with_autoplay_a_live_view_plays_unless_reduced_motion_is_preferred(offline_page, motion):
+    view = Simulation(Bully, n=3, seed=7).live(autoplay=True)
+    page = far_down(offline_page, "", view._repr_mimebundle_()["text/html"], reduced_motion=motion)
+    assert page.evaluate(SCROLL) == (motion == "no-preference")
 
 
 @pytest.mark.parametrize("case", ["notebook", "reduced motion", "counterexample", "live view"])
