@@ -11,16 +11,22 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import islice
 from math import inf
 from random import Random
 from time import perf_counter
 
-from ds101.draw import Bar, curve, timeline
+from ds101.checks.result import CheckResult, broken, holds
+from ds101.draw import Bar, bars, curve, timeline
 from ds101.draw.bar_marks import Mark, paint_mark
 from ds101.draw.picture import Picture
 from ds101.draw.plots import ticks
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, path, rectangle, text
+from ds101.event import Event
+from ds101.examples.exercise import Outcome, simulate
 from ds101.history import Call, History
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
@@ -72,32 +78,72 @@ def print_shop(desk: type[Node], printers: int, desks: int = 1) -> dict[str, typ
 def throughput(desk: type[Node], printers: int, desks: int = 1) -> float:
     """Simulate a shop, and return the books per second that it prints in ten seconds after a warm-up."""
     with Simulation(print_shop(desk, printers, desks), seed=1) as world:
-        totals: list[int] = []
-        for seconds in (1, 10):
-            world.wait(seconds)
-            totals.append(sum(world.state(name)["books"] for name in world.nodes[desks:]))
+        return _books_per_second(world, world.nodes[desks:])
+
+
+def _books_per_second(world: Simulation, printers: Sequence[str]) -> float:
+    totals: list[int] = []
+    for seconds in (1, 10):
+        world.wait(seconds)
+        totals.append(sum(world.state(name)["books"] for name in printers))
     return (totals[1] - totals[0]) / 10
 
 
+def records_in_batches(desk: type[Node], original: type[Node] | None = None) -> Outcome:
+    """Check that a desk is fast with sixteen printers, and replies only after it has recorded a book.
+
+    Args:
+        desk: The reader's desk.
+        original: The desk without batching, which the chart shows for comparison.
+    """
+    create = partial(Simulation, print_shop(desk, 16), seed=1)
+    replies = simulate(create, _check_replies)
+    if not replies.is_solved:
+        return replies
+    speed = simulate(create, partial(_check_speed, original))
+    return Outcome(replace(speed.result, trace=None)) if speed.result.draw else speed  # Only a crash has no chart.
+
+
 def check_batching(desk: type[Node]) -> str:
-    """Report whether a desk is fast with sixteen printers, and replies only after it has recorded a book."""
-    with Simulation(print_shop(desk, 16), seed=1) as world:
-        world.wait(3)
-    waiting_since: dict[str, float] = {}
-    for event in world.trace.filter(types=[Ready, Next]):
-        if (event.kind, event.type) == ("deliver", "Ready"):
-            waiting_since[event.src] = event.at
-        elif (event.kind, event.type) == ("send", "Next"):
-            if event.dst not in waiting_since:
-                return f"✗ Not solved: the desk sent Next to {event.dst}, which was not waiting for it."
-            if event.at - waiting_since.pop(event.dst) < MIN_WRITE_SECONDS:
-                return f"✗ Not solved: the desk sent Next to {event.dst} before its book was recorded."
-    if forgotten := [printer for printer, since in waiting_since.items() if since < 2]:
-        return f"✗ Not solved: {forgotten[0]} has been waiting for more than a second."
-    rate = throughput(desk, 16)
+    """Return the verdict of `records_in_batches` as a line of text."""
+    outcome = records_in_batches(desk)
+    headline = outcome.result.headline.replace("Sixteen", "sixteen").replace("The desk", "the desk")
+    return f"{'✓ Solved' if outcome.is_solved else '✗ Not solved'}: {headline}"
+
+
+def _check_replies(world: Simulation) -> CheckResult:
+    waiting: dict[str, Event] = {}
+    for seconds in (0.2, 2.8):  # Most mistakes show in the first few writes, and a short run is easier to debug.
+        world.wait(seconds)
+        waiting.clear()
+        for event in world.trace.filter(types=[Ready, Next]):
+            if (event.kind, event.type) == ("deliver", "Ready"):
+                waiting[event.src] = event
+            elif (event.kind, event.type) == ("send", "Next"):
+                ready = waiting.pop(event.dst, None)
+                if ready is None:
+                    return broken(f"The desk sent `Next` to {event.dst}, which was not waiting for it.", about=event)
+                if event.at - ready.at < MIN_WRITE_SECONDS:
+                    problem = f"The desk sent `Next` to {event.dst} before its book was recorded."
+                    return broken(f"{problem} That printer must wait for the next write.", about=[event, ready])
+    for printer, ready in waiting.items():
+        if ready.at < 2:
+            problem = f"{printer} has been waiting for more than a second."
+            # The mistake is in the reader's handler for the end of a write, and not in the one that took the report.
+            writes = (event for event in world.trace.filter(nodes=["desk"], kinds=["fire"]) if event.at > ready.at)
+            about = [*islice(writes, 1), ready]
+            return broken(f"{problem} The desk should have recorded its book and sent it `Next`.", about=about)
+    return holds()
+
+
+def _check_speed(original: type[Node] | None, world: Simulation) -> CheckResult:
+    rate = _books_per_second(world, world.nodes[1:])
+    rates = {"original desk": throughput(original, 16)} if original else {}
+    chart = bars(rates | {"your desk": rate}, "books/s", title="Throughput with sixteen printers (simulated)")
+    headline = f"Sixteen printers make {rate:.0f} books per second."
     if rate < BATCHING_TARGET:
-        return f"✗ Not solved: sixteen printers make {rate:.0f} books per second. The target is {BATCHING_TARGET}."
-    return f"✓ Solved: sixteen printers make {rate:.0f} books per second."
+        return broken(f"{headline} The target is {BATCHING_TARGET}.", draw=lambda _: chart)
+    return holds(headline, draw=lambda _: chart)
 
 
 class Work(Message):
@@ -274,14 +320,14 @@ def lookup_timeline(history: History, title: str, replicas: Sequence[str] = ("n1
     """Draw a lane of requests for each replica, even an idle one, and shade a lane from its first failure onward."""
     start = min((call.began for call in history), default=0.0)
     looks = {"ok": "ok", "fail": "refused"}
-    bars = [
+    lookups = [
         Bar(call.node, call.began - start, (call.ended or call.began) - start, "", looks.get(call.outcome, "open"))
         for call in history
     ]
-    end = max((bar.ended or 0.0 for bar in bars), default=0.0) or 1.0
+    end = max((bar.ended or 0.0 for bar in lookups), default=0.0) or 1.0
     canvas, scale, bottom = SvgCanvas(), 550 / end, 44 + 48 * len(replicas)
     for row, replica in enumerate(replicas):
-        y, requests = 44 + 48 * row, [bar for bar in bars if bar.lane == replica]
+        y, requests = 44 + 48 * row, [bar for bar in lookups if bar.lane == replica]
         canvas.add("labels", text(16, y + 31, replica, "d-mark"))
         canvas.add("lanes", line(12, y + 44, 628, y + 44, "d-plate"))
         if not requests:
@@ -302,7 +348,7 @@ def lookup_timeline(history: History, title: str, replicas: Sequence[str] = ("n1
         if tick <= end:
             canvas.add("lanes", line(52 + scale * tick, bottom - 4, 52 + scale * tick, bottom + 2, "d-lane"))
             canvas.add("labels", text(52 + scale * tick, bottom + 15, f"{tick:g} s", "d-tag"))
-    rows = timeline(bars, title=title, to_scale=True).text
+    rows = timeline(lookups, title=title, to_scale=True).text
     description = " ".join(f"{bar.lane}: {'no reply' if bar.look == 'open' else bar.look}." for bar in bars)
     return Picture(_card(canvas, bottom + 26, title, description), rows)
 
