@@ -1,7 +1,6 @@
 """`ds101 progress` reflects the student's saved notebooks."""
 
 import json
-import shutil
 from pathlib import Path
 
 import pytest
@@ -103,30 +102,58 @@ def test_running_every_cell_does_not_complete_a_chapter_with_an_unsolved_exercis
     assert str(part).endswith("cells" if is_done else "1 exercise to solve")
 
 
-@pytest.mark.parametrize("chapters", ["my-chapters", "course"], ids=["clone", "package"])
-@pytest.mark.parametrize("edit", ["remove the marker", "insert a cell"])
-def test_an_edited_exercise_is_unsolved_until_its_check_approves(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, chapters: str, edit: str
-) -> None:
-    for name in {"course", chapters}:
-        shutil.copytree(ROOT / "course", tmp_path / name)
-    if chapters == "course":
-        monkeypatch.setattr("ds101.student_copy.progress.PACKAGED_CHAPTERS", ROOT / "course")
-    before = [part.unsolved for part in progress(tmp_path, chapters)]
-    assert min(before) > 0
+def unsolved(folder: Path, *cells: tuple[str, str]) -> int:
+    """Count the unsolved exercises of a chapter whose code cells are given as pairs of a source and its output."""
+    code = [{"cell_type": "code", "source": source, "outputs": [{"text": text}]} for source, text in cells]
+    (folder / "course").mkdir(exist_ok=True)
+    (folder / "course/01-shop.ipynb").write_text(json.dumps({"cells": code}), encoding="utf-8")
+    return progress(folder, "course")[0].unsolved
 
-    notebooks = {path: json.loads(path.read_bytes())["cells"] for path in (tmp_path / chapters).glob("*.ipynb")}
-    for path, cells in notebooks.items():
-        for exercise in [cell for cell in cells if "# your turn" in "".join(cell["source"])]:
+
+@pytest.mark.parametrize(
+    "check",
+    [
+        "check_exercise(MyShop, acts_as_one_shop)",
+        "show_mistakes(MySeller)\ncheck_seller(MySeller)",
+        "print(printing.check_batching(MyDesk))",
+        'print("Solved!" if reply == Pong() else "Not solved yet.")',
+        'def check_bank():\n    return "✓ Solved." if search else "✗ Not solved yet.", search',
+    ],
+)
+def test_a_check_of_any_release_is_recognized_without_a_marker_and_counts_once(tmp_path: Path, check: str) -> None:
+    assert unsolved(tmp_path, (check, "Not yet"), (check, "")) == 1
+    assert unsolved(tmp_path, (check, "Solved"), (check, "")) == 0
+
+
+def test_experiments_and_comments_are_not_checks(tmp_path: Path) -> None:
+    sources = ("check_isolation(history)", "show_mistakes(MyShop)", "# check_store(MyStore)", 'x = 1  # "Solved"')
+    assert unsolved(tmp_path, *((source, "") for source in sources)) == 0
+
+
+@pytest.mark.parametrize("card", ["Not yet\n✗ n1 replied\nSolved", "Checking\nPrinted  n1: Solved"])
+def test_a_card_that_only_quotes_the_word_solved_does_not_count(tmp_path: Path, card: str) -> None:
+    assert unsolved(tmp_path, ("check_exercise(MyShop, acts_as_one_shop)", f"Your turn · MyShop\n{card}")) == 1
+
+
+@pytest.mark.parametrize("edit", ["remove the marker", "insert a cell"])
+def test_an_edited_exercise_is_unsolved_until_its_check_approves(tmp_path: Path, edit: str) -> None:
+    (tmp_path / "course").mkdir()
+    notebooks, counts = {}, {}
+    for original in ROOT.glob("course/*.ipynb"):
+        cells = json.loads(original.read_bytes())["cells"]
+        exercises = [cell for cell in cells if cell["cell_type"] == "code" and "# your turn" in "".join(cell["source"])]
+        for exercise in exercises:
             if edit == "remove the marker":
                 exercise["source"] = "a_wrong_answer()"
             else:
                 cells.insert(cells.index(exercise) + 1, {"cell_type": "code", "source": "1", "execution_count": 1})
+        path = tmp_path / "course" / original.name
         path.write_text(json.dumps({"cells": cells}), encoding="utf-8")
-    assert [part.unsolved for part in progress(tmp_path, chapters)] == before
+        notebooks[path], counts[path.name[:2]] = cells, len(exercises)
+    assert {part.name: part.unsolved for part in progress(tmp_path, "course")} == counts
 
     for path, cells in notebooks.items():
         path.write_text(
-            json.dumps({"cells": [cell | {"outputs": [{"text": "Solved!"}]} for cell in cells]}), encoding="utf-8"
+            json.dumps({"cells": [cell | {"outputs": [{"text": "Solved"}]} for cell in cells]}), encoding="utf-8"
         )
-    assert all(part.is_done for part in progress(tmp_path, chapters))
+    assert all(part.is_done for part in progress(tmp_path, "course"))

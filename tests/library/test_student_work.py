@@ -80,7 +80,7 @@ def test_a_deleted_lab_stays_listed_and_is_restored_without_overwriting(folder, 
         for command in ("init", "add labs", "-c user.name=a -c user.email=a@b commit --no-gpg-sign -m labs"):
             subprocess.run(["git", *command.split()], check=True, capture_output=True)
     shutil.rmtree(folder / "labs")
-    assert "Run `ds101 start` to restore it" in row(folder)
+    assert "Restart the course to restore it" in row(folder)
     assert next(restore_labs(folder, [LAB])).startswith("Restored")
     assert json.loads((folder / LAB).read_bytes()) == json.loads((ROOT / LAB).read_bytes())
     solve(folder / LAB)
