@@ -1,6 +1,7 @@
 """The home page, in Markdown: the student's path and progress, the due dates, and how to submit a lab.
 
-The page is never written to disk. The server generates it whenever JupyterLab reads it (see `student_copy/server.py`).
+The page is never written to disk. The server generates it whenever JupyterLab reads it (see `student_copy/server.py`),
+and `workbench/src/home.ts` reads it again whenever it is shown.
 """
 
 from __future__ import annotations
@@ -48,12 +49,10 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
         on_hub: Whether the student fetches and submits labs on a JupyterHub.
     """
     journey = read_journey(folder, chapters)
-    # An open tab keeps the text that it has read, so this link reloads JupyterLab.
-    refresh = _server_link("refresh this page", base_url.removesuffix("/") + page_url(folder))
     blocks = [
         "# Distributed systems: your course",
         _continue_link(journey, folder),
-        f"{journey.summary} After you save a notebook, {refresh} to see your new progress.",
+        journey.summary,
         *_glossary_link(folder, chapters),
         *_path_choice(journey, base_url),
         *_due_dates(journey, folder),
@@ -61,7 +60,7 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
         _table(journey, journey.parts, folder),
         f"A {'stop or ' * (journey.path == AFTERNOON)}chapter is complete once you have run its cells and solved its "
         "exercises, except for those in optional sections. "
-        "A lab's points come from its saved checks, and do not include your written answers. "
+        "A lab's points come from its latest checks, and do not include your written answers. "
         "A lab is complete once it has full points and you have replaced every *YOUR ANSWER HERE*.",
     ]
     if on_hub:
@@ -105,8 +104,9 @@ def _path_choice(journey: Journey, base_url: str) -> Iterator[str]:
         if path == journey.path:
             yield f"- **{description} You are on this path.**"
         else:
-            yield f"- {description} {_server_link(f'Switch to {name}', f'{base_url}{PATH_URL}/{path}')}."
-    yield "You can switch at any time, because your saved work counts on every path."
+            url = quote(f"{base_url}{PATH_URL}/{path}", safe="/%@")
+            yield f'- {description} <a href="{url}" target="_self">Switch to {name}</a>.'
+    yield "You can switch at any time, because your work counts on every path."
 
 
 def _due_dates(journey: Journey, folder: Path) -> Iterator[str]:
@@ -211,10 +211,6 @@ def _label(part: Part) -> str:
 def _address(part: Part, folder: Path) -> str:
     fragment = part.stop.fragment if part.stop else ""
     return quote(part.file.relative_to(folder).as_posix(), errors="replace") + fragment
-
-
-def _server_link(label: str, url: str) -> str:
-    return f'<a href="{quote(url, safe="/%@")}" target="_self">{label}</a>'
 
 
 def _as_text(text: str) -> str:

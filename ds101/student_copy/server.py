@@ -16,17 +16,23 @@ from tornado import web
 from ds101.labs.loading.released_cells import opening_picture
 from ds101.student_copy.home_page import PATH_URL, home_page, page_name, page_url
 from ds101.student_copy.lab_links import OwnChapterLinks
-from ds101.student_copy.paths import HUB_SETTINGS, PATH_NAMES, choose_path, read_journey
+from ds101.student_copy.paths import HUB_SETTINGS, PATH_NAMES, choose_path
 from ds101.student_copy.start import existing_chapters_folder, is_duplicate
 
 GRADING_KERNEL = "ds101-graded"
-PROGRESS_NOTE = re.compile(r"\A> Completed \d+ of [^\n]* \[Open your home page\]\([^\n]*\)\.\n\n")
+HOME_LINK = re.compile(r"\A> \[Open your home page\]\([^\n]*\)\.\n\n")
+# Two comments enclose a page's instructions for starting the course. Without their inner ends, they form one comment.
+HIDING_MARKS = {
+    "<!-- how to start -->": "<!-- how to start (hidden)",
+    "<!-- end of how to start -->": "(hidden) end of how to start -->",
+}
 
 
 class CourseFiles(OwnChapterLinks):
-    """A file manager that adds the home page to the course folder, and the student's progress to the READMEs.
+    """A file manager that adds the home page to the course folder, and a link to it to the READMEs.
 
-    Neither is stored, so they are current whenever they are read, and they also work in a read-only folder.
+    It also hides the instructions for starting the course, which is already running. None of this is stored, so it
+    also works in a read-only folder.
     """
 
     async def get(
@@ -47,16 +53,22 @@ class CourseFiles(OwnChapterLinks):
             model["content"] = [item for item in model["content"] if not is_duplicate(folder, item["path"].strip("/"))]
         if content and not name:
             model["content"].append(await self._home_model())
-        elif name in ("README.md", f"{chapters}/README.md") and model["format"] == "text":
-            journey = await asyncio.to_thread(read_journey, folder, chapters)
-            link = "../" * name.count("/") + page_name(folder)
-            model["content"] = f"> {journey.summary} [Open your home page]({link}).\n\n{model['content']}"
+        elif name.endswith(".md") and model["format"] == "text":
+            if all(mark in model["content"] for mark in HIDING_MARKS):
+                for mark, hiding in HIDING_MARKS.items():
+                    model["content"] = model["content"].replace(mark, hiding)
+            if name in ("README.md", f"{chapters}/README.md"):
+                link = "../" * name.count("/") + page_name(folder)
+                model["content"] = f"> [Open your home page]({link}).\n\n{model['content']}"
         return model
 
     async def save(self, model: Any, path: str = "") -> Any:
-        """Write a file, without the progress that `get` has added to a README."""
-        if path.endswith("README.md") and model.get("format") == "text" and isinstance(model.get("content"), str):
-            model["content"] = PROGRESS_NOTE.sub("", model["content"])
+        """Write a file, without the changes that `get` has made to a Markdown page."""
+        if path.endswith(".md") and model.get("format") == "text" and isinstance(model.get("content"), str):
+            if path.endswith("README.md"):
+                model["content"] = HOME_LINK.sub("", model["content"])
+            for mark, hiding in HIDING_MARKS.items():
+                model["content"] = model["content"].replace(hiding, mark)
         if model.get("type") == "notebook" and model.get("content"):
             # Jupyter trusts all saved outputs or none, so a picture that was never run would disable the cards.
             cell, images = opening_picture(model["content"].get("cells", []))
@@ -102,7 +114,7 @@ class PathChoice(JupyterHandler):
         except OSError as error:
             self.set_status(403)
             self.set_header("Content-Type", "text/plain; charset=utf-8")
-            self.finish(f"Your choice cannot be saved in {folder} ({error.strerror}). Go back to return to the course.")
+            self.finish(f"Your choice cannot be saved in {folder} ({error.strerror}).")
         else:
             self.redirect(self.base_url.removesuffix("/") + page_url(folder))
 

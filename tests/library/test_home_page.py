@@ -9,12 +9,14 @@ import time
 
 import pytest
 from nbformat.sign import MemorySignatureStore, NotebookNotary
+from paths import ROOT
 
 from ds101.student_copy import start, upgrade
 from ds101.student_copy.home_page import home_page
 from ds101.student_copy.paths import CHOICE_FILE, WEEKEND, choose_path
 from ds101.student_copy.server import CourseFiles, StudentKernels
 
+COMMENT = re.compile(r"<!--.*?-->", re.S)
 UNITS = {"00-first": True, "lab01-framing": False, "01-second": True, "02-third": False}
 TABLE = '[{}]\ntitle = "Title"\ntopic = ""\nminutes = 60\nprerequisites = []\nobjectives = []\nweekend = {}\n'
 
@@ -145,12 +147,19 @@ def test_a_students_own_file_keeps_its_name(folder, files):
     assert sorted(name for name in names if name.startswith("Home")) == ["Home-2.md", "Home.md"]
 
 
-def test_a_readme_shows_the_progress_but_is_saved_without_it(folder, files):
-    write(folder / "README.md", "# ds101")
+def test_a_readme_links_to_the_home_page_and_hides_how_to_start_but_is_saved_as_it_was(folder, files):
+    text = "# ds101\n\n<!-- how to start -->\n\nRun start.py.\n\n<!-- end of how to start -->\n\nMore."
+    write(folder / "README.md", text)
     model = asyncio.run(files.get("README.md"))
-    assert model["content"].startswith("> Completed 0 of 4 chapters and labs. [Open your home page](Home.md).")
+    assert COMMENT.sub("", model["content"]) == "> [Open your home page](Home.md).\n\n# ds101\n\n\n\nMore."
     asyncio.run(files.save(model, "README.md"))
-    assert (folder / "README.md").read_text(encoding="utf-8") == "# ds101"
+    assert (folder / "README.md").read_text(encoding="utf-8") == text
+
+
+@pytest.mark.parametrize("name", ["docs/students.md", "course/README.md", "labs/README.md"])
+def test_the_running_course_does_not_say_how_to_start_it(folder, files, name):
+    write(folder / name, (ROOT / name).read_text(encoding="utf-8"))
+    assert not re.search(r"start\.py|ds101 start", COMMENT.sub("", asyncio.run(files.get(name))["content"]))
 
 
 def test_the_graders_kernel_is_not_offered(tmp_path):
