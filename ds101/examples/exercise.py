@@ -16,9 +16,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
+from traceback import walk_tb
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.errors import MessageStorm, NodeError
+from ds101.errors import Ds101Error, MessageStorm, NodeError
 from ds101.explorer.result import Exploration, Violation
 from ds101.simulation import Simulation
 from ds101.trace import Trace
@@ -52,13 +53,17 @@ def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], Che
         create: Returns a new simulation. It needs a seed, because the card repeats the run.
         check: Drives the simulation, and returns the verdict.
     """
-    world = create()
+    world = None
     try:
+        world = create()
         with world:  # Leaving the block raises the error of a node that no client was waiting for.
-            result = check(world)
+            result = _verdict(check, world)
     except MessageStorm as storm:
-        return Outcome(replace(broken(str(storm)), trace=Trace(world.trace.events[:STORM_EVENTS], world.nodes)))
+        world = world or _simulation_that_raised(storm)
+        beginning = Trace(world.trace.events[:STORM_EVENTS], world.nodes)
+        return Outcome(replace(broken(str(storm), evidence=storm), trace=beginning))
     except NodeError as error:
+        world = world or _simulation_that_raised(error)
         result = broken(str(error), evidence=error.crash)
     trace = world.trace
 
@@ -66,6 +71,24 @@ def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], Che
         return simulate(create, check).result.trace or trace
 
     return Outcome(replace(result, trace=trace), rerun)
+
+
+def _verdict(check: Callable[[Simulation], CheckResult], world: Simulation) -> CheckResult:
+    """Run a check. A call that fails, for example with a timeout, is a verdict on the answer too."""
+    try:
+        return check(world)
+    except NodeError:
+        raise
+    except Ds101Error as error:
+        return broken(str(error))
+
+
+def _simulation_that_raised(error: NodeError) -> Simulation:
+    """Find a simulation whose constructor never returned it, because a node failed in `start`."""
+    for frame, _ in walk_tb(error.__traceback__):
+        if isinstance(world := frame.f_locals.get("self"), Simulation):
+            return world
+    raise error
 
 
 def outcome_of(search: Exploration, explain: Callable[[Violation], CheckResult]) -> Outcome:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, record
-from ds101.errors import Crash, NodeError
+from ds101.errors import Crash, MessageStorm, NodeError
 from ds101.examples.exercise import Outcome
 from ds101.labs.checking.old_code import old_code_warning
 from ds101.labs.ladders.repetition import MAX_SECONDS, is_slow
@@ -36,7 +36,7 @@ def check_exercise(answer: type[Node], check: Callable[..., Outcome], *given: An
         check: The exercise's check from `ds101.examples`.
         *given: Further arguments for the check, such as the message types that the chapter defines.
     """
-    title = f"Your turn · {answer.__name__}"
+    title = f"Your turn · {_name_of(answer)}"
     with open_screen(old_code_warning([answer])) as screen:
         screen.show_draft(Card(title, Status.OPEN, "Checking", "", "The check is running."))
         try:
@@ -47,6 +47,11 @@ def check_exercise(answer: type[Node], check: Callable[..., Outcome], *given: An
         screen.show_card(card)
 
 
+def _name_of(answer: object) -> str:
+    """Return the name of an answer. The reader may have assigned any value to the name of the class."""
+    return getattr(answer, "__name__", type(answer).__name__)
+
+
 def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any, ...]) -> Outcome:
     """Run a check. Its many runs print nothing, because the card shows only what its own run printed."""
     try:
@@ -55,6 +60,9 @@ def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any
     except Exception as error:  # An answer can fail in any way, even before it runs on a node.
         return Outcome(explain_crash(error))
     result = outcome.result
+    if isinstance(result.evidence, MessageStorm):  # Its rule makes the card show the handler that ran most often.
+        flood = explain_crash(result.evidence)
+        return replace(outcome, result=replace(result, rule=flood.rule, hint=result.hint or flood.hint))
     if isinstance(result.evidence, Crash):
         return replace(outcome, result=replace(explain_crash(NodeError(crash=result.evidence)), trace=result.trace))
     return outcome
@@ -83,7 +91,7 @@ def _evidence(answer: type[Node], outcome: Outcome) -> Evidence:
     result = outcome.result
     debugger = _debugger(result, outcome.rerun)
     if not outcome.is_solved:
-        return graded_evidence(result, debugger, {answer.__name__: answer})
+        return graded_evidence(result, debugger, {_name_of(answer): answer})
     # A run that works has no line to blame, so the card keeps only its picture, its output and its debugger.
     steps = debugger.recording.steps if debugger else ()
     printed = tuple((step.event.node, line) for step in steps for line in step.output.splitlines())
