@@ -349,7 +349,7 @@ def lookup_timeline(history: History, title: str, replicas: Sequence[str] = ("n1
             canvas.add("lanes", line(52 + scale * tick, bottom - 4, 52 + scale * tick, bottom + 2, "d-lane"))
             canvas.add("labels", text(52 + scale * tick, bottom + 15, f"{tick:g} s", "d-tag"))
     rows = timeline(lookups, title=title, to_scale=True).text
-    description = " ".join(f"{bar.lane}: {'no reply' if bar.look == 'open' else bar.look}." for bar in bars)
+    description = " ".join(f"{bar.lane}: {'no reply' if bar.look == 'open' else bar.look}." for bar in lookups)
     return Picture(_card(canvas, bottom + 26, title, description), rows)
 
 
