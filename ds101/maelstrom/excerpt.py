@@ -66,7 +66,7 @@ def excerpt(trace: Trace, operations: Sequence[Operation]) -> tuple[Trace, list[
         f"Time runs downward. The diagram shows {len(shown)} of the trace's {counted(len(transfers), 'message')}, "
         "chosen by their values and their timing. Repeated messages are omitted. Point at an arrow for details.",
     )
-    return Trace([*_without_distant_causes(events), *faults], [*_lane_order(nodes, events, faults), *clients]), notes
+    return Trace([*_without_distant_causes(events), *faults], [*_lane_order(nodes, events), *clients]), notes
 
 
 def _is_internal(transfer: Transfer) -> bool:
@@ -210,10 +210,7 @@ def _separates(sides: Sequence[Sequence[str]], first: str, second: str) -> bool:
     return sum(first in side or second in side for side in sides) == 2
 
 
-def _lane_order(nodes: Collection[str], events: Sequence[Event], faults: Sequence[Event]) -> list[str]:
-    """Order the nodes by their first message, but keep the first node's side of the first partition together."""
+def _lane_order(nodes: Collection[str], events: Sequence[Event]) -> list[str]:
+    """Order the nodes by their first message."""
     in_time = (node for event in sorted(events, key=lambda event: event.at) for node in (event.src, event.dst))
-    order = [node for node in dict.fromkeys([*in_time, *sorted(nodes)]) if node in nodes]
-    sides: list[list[str]] = next((event.body["sides"] for event in faults if event.kind == "partition"), [])
-    near = {node for side in sides if order[0] in side for node in side}
-    return sorted(order, key=lambda node: node not in near)
+    return [node for node in dict.fromkeys([*in_time, *sorted(nodes)]) if node in nodes]

@@ -94,7 +94,7 @@ def test_a_lost_broadcast_among_25_nodes_is_reduced_to_its_route_and_the_partiti
     read = script.call(5.0, "c2", "n24", Body("read"), Body("read_ok", messages=[16, 18]))
 
     trace = script.excerpt(write, read)
-    assert trace.nodes == ("c1", "c2", "n0", "n3", "n20", "n24")
+    assert trace.nodes == ("n0", "n3", "n20", "n24", "c1", "c2")
     assert between_nodes(trace) == [("deliver", "n0", "n3"), ("deliver", "n3", "n20"), ("drop", "n20", "n24")]
     assert faults_in(trace) == [("partition", 0.9), ("heal", 2.0)]
     assert "messages=[…, 17, …]" in trace.text()
