@@ -53,7 +53,7 @@ def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], Che
         create: Returns a new simulation. It needs a seed, because the card repeats the run.
         check: Drives the simulation, and returns the verdict.
     """
-    world = None
+    world: Simulation | None = None
     try:
         world = create()
         with world:  # Leaving the block raises the error of a node that no client was waiting for.

@@ -9,19 +9,21 @@ from time import process_time
 from typing import Any
 
 from ds101.checks.result import CheckResult
-from ds101.debugger import Debugger, record
+from ds101.debugger import Debugger, Step, record
 from ds101.errors import Crash, MessageStorm, NodeError
 from ds101.examples.exercise import Outcome
+from ds101.introspection.user_code import is_user_code
 from ds101.labs.checking.old_code import old_code_warning
 from ds101.labs.ladders.repetition import MAX_SECONDS, is_slow
 from ds101.labs.reports.card.composition import STATUSES, with_message
-from ds101.labs.reports.card.evidence import graded_evidence
-from ds101.labs.reports.card.model import Card, Evidence, Status
+from ds101.labs.reports.card.evidence import graded_evidence, working_evidence
+from ds101.labs.reports.card.model import Card, Status
+from ds101.labs.reports.excerpts import class_at
 from ds101.labs.reports.screens import open_screen
 from ds101.labs.stages.crash_results import explain_crash
 from ds101.model.node import Node
 from ds101.output.capture import capturing
-from ds101.world.mistakes.causes import mistakes_in
+from ds101.world.mistakes.causes import mistake_behind, mistakes_in
 from ds101.world.watchdog import handler_timeout
 
 SOLVED = "Solved"  # `ds101 progress` looks for this word in the card's plain text.
@@ -69,34 +71,29 @@ def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any
 
 
 def _card(title: str, answer: type[Node], outcome: Outcome) -> Card:
-    result = outcome.result
-    has_own_hint = not (outcome.is_solved or result.has_stock_hint or isinstance(result.evidence, Crash))
-    card = Card(
-        title,
-        STATUSES[result.verdict],
-        SOLVED if outcome.is_solved else UNSOLVED,
-        subject="",
-        headline="",
-        hint=result.hint if has_own_hint else "",
-        evidence=_evidence(answer, outcome),
-        covers_task=True,
-    )
-    card = with_message(card, result)
-    mistakes = mistakes_in(answer)
-    is_repeated = mistakes.partition("\n")[0] in result.headline
-    return card if is_repeated else replace(card, notes=(mistakes,))
-
-
-def _evidence(answer: type[Node], outcome: Outcome) -> Evidence:
-    result = outcome.result
+    result, hint = _diagnosed(answer, outcome)
     debugger = _debugger(result, outcome.rerun)
-    if not outcome.is_solved:
-        return graded_evidence(result, debugger, {_name_of(answer): answer})
-    # A run that works has no line to blame, so the card keeps only its picture, its output and its debugger.
-    steps = debugger.recording.steps if debugger else ()
-    printed = tuple((step.event.node, line) for step in steps for line in step.output.splitlines())
-    evidence = graded_evidence(replace(result, printed=printed or None), None)
-    return replace(evidence, code=None, debugger=debugger)
+    if outcome.is_solved:
+        label, evidence = SOLVED, working_evidence(result, debugger)
+    else:
+        label, evidence = UNSOLVED, graded_evidence(result, debugger, {answer.__name__: answer})
+    card = Card(title, STATUSES[result.verdict], label, "", "", hint=hint, evidence=evidence, covers_task=True)
+    mistakes = mistakes_in(answer).split("\n\n")
+    notes = tuple(mistake for mistake in mistakes if mistake.partition("\n")[0] not in result.headline)
+    return with_message(replace(card, notes=notes), result)
+
+
+def _diagnosed(answer: type[Node], outcome: Outcome) -> tuple[CheckResult, str]:
+    """Return the result to show, and its hint. A mistake that explains a failure leads, and its effect follows."""
+    result = outcome.result
+    if outcome.is_solved:
+        return result, ""
+    crash = result.evidence if isinstance(result.evidence, Crash) else None
+    cause = mistake_behind(answer, result.trace.events if result.trace else (), crash)
+    if cause is None:
+        return result, "" if result.has_stock_hint or crash else result.hint
+    effect = "" if cause.problem in result.headline else result.headline.partition("\n")[0]
+    return replace(result, headline=cause.text(), brief=True, location=cause.location), effect
 
 
 def _debugger(result: CheckResult, rerun: Callable[[], Any] | None) -> Debugger | None:
