@@ -7,12 +7,19 @@ attribute `gate`. The leader is n1, and it replies only when a majority of the n
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from itertools import chain
 
-from ds101.checks import linearizable, staleness
+from ds101.checks import staleness
+from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw import Bar, timeline
 from ds101.draw.picture import Picture
+from ds101.errors import Crash
+from ds101.event import base_name
 from ds101.examples.board import Gate, Read, Write, Written
-from ds101.examples.replication import GATE
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.examples.wrong_gate import GATE, acts_as_one_copy, describe_request, has_valid_reply
 from ds101.history import Call, History, Operation, crowd
 from ds101.model.node import Node
 from ds101.simulation import Simulation
@@ -35,8 +42,22 @@ STEPS: tuple[tuple[str, str, Read | Write], ...] = (
 )
 
 
+def survives_a_partition(store: type[Node]) -> Outcome:
+    """Simulate the partition, an isolated leader and reordered messages. A failure names the next handler to write."""
+    create = partial(Simulation, store, n=3, seed=1)
+    story = simulate(create, lambda world: _judge(_run_steps(world)))
+    reordered = (simulate(partial(create, seed=seed), _reorder_writes) for seed in range(RANDOM_RUNS))
+    failure = first_unsolved(chain([story, simulate(create, _isolate_leader)], reordered))
+    if failure is None:
+        return story
+    if isinstance(failure.result.evidence, Crash):
+        return failure
+    progress = simulate(create, lambda world: holds(steps=_handler_progress(world))).result.steps
+    return replace(failure, result=replace(failure.result, headline="\n".join([failure.result.headline, *progress])))
+
+
 def check_store(store: type[Node]) -> Picture:
-    """Simulate the partition, an isolated leader and reordered messages, and print the verdict.
+    """Print the verdict of `survives_a_partition`, for the chapters of ds101 1.2.0 and earlier.
 
     Args:
         store: The node class.
@@ -46,10 +67,9 @@ def check_store(store: type[Node]) -> Picture:
     """
     with Simulation(store, n=3, seed=1) as world:
         history = _run_steps(world)
-    problem = next(_partition_problems(history), "") or next(_replication_problems(store), "")
-    print(f"✗ Not solved: {problem}" if problem else "✓ Solved: your store is ready for real processes.")
-    if problem:
-        print(*_handler_progress(store), sep="\n")
+    outcome = survives_a_partition(store)
+    problem = f"✗ Not solved: {outcome.result.headline}"
+    print("✓ Solved: your store is ready for real processes." if outcome.is_solved else problem)
     return _draw(history, "What the clients saw (simulated)")
 
 
@@ -65,25 +85,23 @@ def partition_and_heal(world: World) -> Picture:
     history = _run_steps(world)
     for (phase, client, _), operation in zip(STEPS, history, strict=False):
         print(f"{phase:20}  {client} at {operation.node}: {_describe(operation)}")
-    problem = next(_partition_problems(history), "")
-    print(f"✗ Not solved: {problem}" if problem else "✓ Solved: your store survived, and its history is linearizable.")
+    result = _judge(history)
+    problem = f"✗ Not solved: {result.headline}"
+    print("✓ Solved: your store survived, and its history is linearizable." if result else problem)
     return _draw(history, "What the clients saw")
 
 
-def _handler_progress(store: type[Node]) -> Iterator[str]:
+def _handler_progress(world: Simulation) -> Iterator[str]:
     """Follow a write and a read through the three handlers, because a client sees nothing until all of them work."""
-    with Simulation(store, n=3, seed=1) as world:
-        history = world.run(
-            {"ada": [Call("n2", Write("B2"))], "bob": [Call("n1", Read())], "cem": [Call("n3", Read())]}
-        )
-        world.wait(1)
-        gates = {world.state(node).get("gate") for node in world.nodes}
-        executed = world.state("n1").get("version")
+    history = world.run({"ada": [Call("n2", Write("B2"))], "bob": [Call("n1", Read())], "cem": [Call("n3", Read())]})
+    world.wait(1)
+    gates = {world.state(node).get("gate") for node in world.nodes}
+    executed = world.state("n1").get("version")
     sent = [event.type for event in world.trace.filter(kinds=["send"])]
     steps = {
         "`accept` gets each request to n1": executed == len(history),
         "`follow` adopts and acknowledges the copies": gates == {"B2"} and sent.count("Copied") >= sent.count("Copy"),
-        "`confirm` sends each client its reply": all(map(_has_valid_reply, history)),
+        "`confirm` sends each client its reply": all(map(has_valid_reply, history)),
     }
     for number, (step, works) in enumerate(steps.items(), start=1):
         if not works:
@@ -110,57 +128,66 @@ def _run_steps(world: World) -> History:
         timeout = LONG_TIMEOUT if must_reply else SHORT_TIMEOUT
         (operation,) = world.run({client: [Call(NODE_OF[client], request, timeout=timeout, after=PAUSE)]})
         operations.append(operation)
-        if must_reply and not _has_valid_reply(operation):
+        if must_reply and not has_valid_reply(operation):
             break
     return History(operations)
 
 
-def _has_valid_reply(operation: Operation) -> bool:
-    return isinstance(operation.reply, Gate if isinstance(operation.request, Read) else Written)
+def _judge(history: History) -> CheckResult:
+    """Return the verdict on the requests of `STEPS`."""
+    for (phase, client, _), operation in zip(STEPS, history, strict=False):
+        if operation.outcome != "ok" and _must_reply(phase, client):
+            when = "after the partition healed" if phase == AFTER else phase
+            return broken(f"{describe_request(operation)} {when}, but got no reply.", about=operation)
+    result = acts_as_one_copy(history)
+    story = "Ada and Bob kept working during the partition, and Cem read the new gate after it healed."
+    return holds(f"{story}\nYour store is ready for real processes.") if result else result
 
 
-def _partition_problems(history: History) -> Iterator[str]:
-    for (phase, client, request), operation in zip(STEPS, history, strict=False):
-        if not _has_valid_reply(operation) and (_must_reply(phase, client) or operation.outcome == "ok"):
-            reply = "no reply" if operation.reply is None else f"the reply {operation.reply}"
-            yield f"{client} sent {request} to {operation.node} {phase}, and got {reply}."
-    if not linearizable(history, GATE):
-        yield "the history is not linearizable, because a read missed a completed write."
+def _isolate_leader(world: Simulation) -> CheckResult:
+    world.partition(["n1", "ada"], ["n2", "n3"])
+    (write,) = world.run({"ada": [Call("n1", Write("B2"))]})
+    if write.outcome != "ok":
+        return holds()
+    problem = "n1 confirmed Ada's write while it was cut off from both followers. It should wait for one of them."
+    return broken(problem, about=write)
 
 
-def _replication_problems(store: type[Node]) -> Iterator[str]:
-    """Yield the bugs that the clients cannot see while n1 is on the majority side."""
-    with Simulation(store, n=3, seed=1) as world:
-        world.partition(["n1"], ["n2", "n3"])
-        if world.run({"ada": [Call("n1", Write("B2"))]}).answered:
-            yield "n1 confirmed a write while it was cut off from both followers."
-    for seed in range(RANDOM_RUNS):
-        with Simulation(store, n=3, seed=seed) as world, world.link("*", "*", reorder=0.5):
-            history = world.run(crowd(6, lambda number: [Call(f"n{1 + number % 3}", Write(f"B{number}"))]))
-            world.wait(1)
-            gates = {node: world.state(node)["gate"] for node in world.nodes}
-        replies = len(world.trace.filter(types=[Written], kinds=["send"]))
-        if history.answered < 1 or replies != len(history):
-            yield f"each of {len(history)} concurrent writes needs one reply, but the store sent {replies} in all."
-        if len(set(gates.values())) > 1:
-            yield f"after concurrent writes whose messages were reordered, the replicas differ: {gates}."
+def _reorder_writes(world: Simulation) -> CheckResult:
+    """Look for the bugs that only concurrent writes and reordered messages reveal."""
+    with world.link("*", "*", reorder=0.5):
+        history = world.run(crowd(6, lambda number: [Call(f"n{1 + number % 3}", Write(f"B{number}"))]))
+        world.wait(1)
+    replies = world.trace.filter(types=[Written], kinds=["send"]).events
+    for write in history:
+        own = [reply for reply in replies if base_name(reply.dst) == write.client]
+        if write.outcome != "ok" or len(own) != 1:
+            problem = f"{describe_request(write)}, and got {len(own) or 'no'} `Written` replies. It should get one."
+            return broken(f"{problem}\nSix clients wrote at once.", about=own[-1] if own else write)
+    gates = {node: world.state(node)["gate"] for node in world.nodes}
+    for node, gate in gates.items():
+        if gate != gates["n1"]:
+            problem = f"After six writes, {node} has gate {gate}, but n1 has {gates['n1']}. The replicas should agree."
+            copies = [event for event in world.trace.filter(kinds=["deliver"]) if event.node == node]
+            return broken(f"{problem}\nThe network reordered some messages.", about=copies[-1:])
+    return holds()
 
 
 def _describe(operation: Operation) -> str:
     action = f"write {operation.request.gate}" if isinstance(operation.request, Write) else "read"
-    if not _has_valid_reply(operation):
+    if not has_valid_reply(operation):
         return f"{action}, {'no' if operation.reply is None else 'wrong'} reply"
     return f"read {operation.reply.gate}" if isinstance(operation.reply, Gate) else action
 
 
 def _draw(history: History, title: str) -> Picture:
     """Draw the requests. The picture is not to scale, because one timeout would dwarf all replies."""
-    stale_reads = [lag.read for lag in staleness(History(filter(_has_valid_reply, history)), GATE).stale]
+    stale_reads = [lag.read for lag in staleness(History(filter(has_valid_reply, history)), GATE).stale]
     bars = []
     for operation in history:
         if operation in stale_reads:
             look = "bad"
-        elif _has_valid_reply(operation):
+        elif has_valid_reply(operation):
             look = "ok"
         else:
             look = "open"

@@ -4,6 +4,7 @@ import builtins
 import re
 import shutil
 import symtable
+from itertools import takewhile
 
 import nbformat
 import pytest
@@ -81,6 +82,16 @@ def test_each_note_leads_to_the_next_stop_and_the_last_to_the_weekend_path():
     for note, (unit, stop) in zip(notes, PATH[1:], strict=True):
         assert f"]({unit.name}.ipynb{stop.fragment})" in note
     assert re.search(r"afternoon path is complete.*weekend path.*\[Chapter 01", last)
+
+
+@pytest.mark.parametrize(
+    ("chapter", "phrase"),
+    [("05", "race condition"), ("05", "*model checker*"), ("07", '"two of three"'), ("07", "CP or AP")],
+)
+def test_a_stop_explains_an_essential_idea_before_it_ends(chapter, phrase):
+    cells = takewhile(lambda cell: not is_note(cell), notebook_of(UNITS[chapter]).cells[1:])
+    assert UNITS[chapter].afternoon
+    assert any(phrase in cell.source for cell in cells)
 
 
 def test_a_note_comes_before_the_break_that_introduces_the_skipped_sections():

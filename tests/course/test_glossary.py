@@ -19,9 +19,10 @@ NOT_TERMS = """
     lower, lowest, model, never, new run, not, number, one, only, owns, same, sent its request, serves, some,
     the network is secure, total, transport cost is zero, weaker, which, whose,
 
-    benefits, check my answers, common questions, compare, dedicated, drag the partition down, drop,
-    embrace eventual consistency, explain, minimize network calls, monitor everything, predict, put, range,
-    replace the marked line, run, try another, use idempotent operations, what ada sees, write the three handlers,
+    benefits, change both handlers, check my answers, common questions, compare, dedicated, drag the partition down,
+    drop, embrace eventual consistency, explain, fix its handler, minimize network calls, monitor everything, predict,
+    put, range, replace the marked line, run, try another, use idempotent operations, what ada sees,
+    write the three handlers,
 
     designing data-intensive applications
 """

@@ -20,4 +20,4 @@ def test_a_consistent_store_survives_on_real_processes(capsys):
 def test_a_store_that_gives_stale_replies_is_rejected(capsys):
     with Simulation(Terminal, n=3, seed=1) as world:
         partition_and_heal(world)
-    assert "✗ Not solved: the history is not linearizable" in capsys.readouterr().out
+    assert "✗ Not solved: Cem read gate B2 at n3, but Ada had already changed it to C3" in capsys.readouterr().out
