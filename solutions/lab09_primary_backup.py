@@ -64,6 +64,8 @@ sold_twice()
 # - Any message may be lost, duplicated or reordered, and a copy may arrive arbitrarily late, even after a restart. The
 #   network may be partitioned in one or both directions. All faults eventually end, and a message then takes a small
 #   fraction of a period. There are no Byzantine faults.
+# - A crashed server may also stay down permanently. That fault counts as ended once the view service has removed the
+#   server.
 # - A client has one request at a time. It sends the request to *all* servers once per period, until it gets a reply or
 #   gives up and moves on to its next request. An abandoned request may take effect once, or never. If no server has
 #   replied to it, it may even take effect after the client's next request, although it is simpler to discard it then.
@@ -81,14 +83,14 @@ sold_twice()
 # If the primary crashes while no backup is ready, or if both crash before another backup is ready, the data is lost.
 # The view service then stops announcing views, and the checks expect no more replies.
 #
-# ### Deadlines
+# <details><summary>Deadlines</summary>
 #
 # Each task has a deadline of 10 periods. The checks time only the requests of a final client, `audit`, which starts
 # after all faults have ended. The 10 periods begin when this client submits a request or a retry to the gateway, and
 # the gateway's automatic retries do not restart them. If the view changes while the request is waiting, they begin
 # again when the view service announces the new view, which may be before your server hears of it. Requests that have
-# been waiting since an outage are not timed themselves, but they can delay the ones that are. A crashed
-# server may also stay down permanently. That fault counts as ended once the view service has removed the server.
+# been waiting since an outage are not timed themselves, but they can delay the ones that are.
+# </details>
 
 # %% [markdown]
 # ## The API

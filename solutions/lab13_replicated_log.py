@@ -154,7 +154,7 @@ lost_sale()
 # counterexample if a property fails. For your own experiments, `ask(world, request)` tries each node in turn until one
 # sends a `Reply`, and returns that node's name.
 #
-# ### Extensions of Raft
+# <details><summary>Extensions of Raft</summary>
 #
 # You need none of these techniques, but you may know them from Ongaro's thesis or from other implementations.
 #
@@ -172,6 +172,7 @@ lost_sale()
 # To define a message type, subclass `ds101.Message`. When your node sends such a message to a test peer, a temporary
 # copy of your own class answers it, as a follower that has restarted with your node's storage. Real votes, entries and
 # acknowledgments must still use the given messages. A subclass of `RequestVote` or `Vote` counts as a type of your own.
+# </details>
 #
 # Each class extends the previous one. **When you change a class, rerun the cells below it.**
 
@@ -201,10 +202,8 @@ from ds101.labs.lab13 import (
 # Write the `Follower`. It votes as in the election lab (lab12), but now by comparing its real log, and it accepts
 # entries from a leader.
 #
-# Two more rules become visible only when your node can lead, so task 2 checks them. An `AppendEntries` that is not
-# stale acts as a heartbeat, even if it fails the consistency check. After a successful check, the follower advances its
-# commit index to `leader_commit`, but not beyond the index that it reports. Later code is simpler if the commit index
-# never moves backward, but that is not graded. Advance it in a method of its own, which tasks 3 and 4 can override.
+# In task 2, your follower also learns to advance its commit index. Do that in a method of its own, which tasks 3 and 4
+# can override.
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
