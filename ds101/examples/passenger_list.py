@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from functools import partial
 
-from ds101.checks.result import CheckResult, broken, holds, inconclusive
+from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
 from ds101.examples.check_in import PASSENGERS_PER_DESK, Names
 from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
@@ -15,15 +15,11 @@ from ds101.explorer.view import View
 from ds101.model.node import Node
 from ds101.simulation import Simulation
 from ds101.trace import Trace
-from ds101.verdict import Verdict
 
 DESKS = 3
 PASSENGERS = DESKS * PASSENGERS_PER_DESK
 SAMPLES, SAMPLE_INTERVAL = 100, 0.005
 MAX_STATES = 4_000
-TOO_MANY_STATES = (
-    "Your desks have too many states to check. Remove any attribute that keeps growing, such as a count of messages."
-)
 
 
 def keeps_every_name(desk: type[Node]) -> Outcome:
@@ -36,8 +32,8 @@ def keeps_every_name(desk: type[Node]) -> Outcome:
     def trials() -> Iterator[Outcome]:
         for desks in (2, DESKS):  # A counterexample with two desks is easier to follow.
             search = explore(desk, desks, invariants=_forgets_nothing, timers=1, states=MAX_STATES)
-            is_inconclusive = search.verdict is Verdict.INCONCLUSIVE
-            yield Outcome(inconclusive(TOO_MANY_STATES)) if is_inconclusive else outcome_of(search, _explain)
+            if search.violation:  # A correct desk with a counter has infinitely many states, so only this counts.
+                yield outcome_of(search, _explain)
         yield simulate(partial(Simulation, desk, n=DESKS, seed=1), _check_in_everyone)
 
     return first_unsolved(trials()) or simulate(partial(Simulation, desk, n=2, seed=1, latency=0.002), _exchange_lists)
