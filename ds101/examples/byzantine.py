@@ -9,17 +9,22 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
+from typing import NamedTuple
 
+from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw.picture import Picture
+from ds101.event import Event
 from ds101.examples.box_rows import BLUE, GREEN, ORANGE, PURPLE, RED, Box, Panel, Row, box_rows
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
 from ds101.explorer.api import explore
 from ds101.explorer.view import View
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation
+from ds101.text import join_names
 from ds101.trace import Trace
 
 GRAY = "d-t7"
@@ -29,6 +34,7 @@ LATENCY = (0.004, 0.006)
 ROUNDS = 25  # Several times as many message delays as Bracha's broadcast needs.
 MAX_EVENTS_PER_LINK = 20  # Nodes that answer every Ready with another would otherwise flood the simulation.
 SEEDS = 3  # The number of message orders in which each attack is tried.
+LEFT_BEHIND = "the liars help only one node to deliver"  # The attack that amplification defeats.
 
 
 class Initial(Message):
@@ -89,18 +95,8 @@ def run_broadcast(
         The value that each correct node delivered, or None, and the trace. For clarity, the trace omits messages
         to faulty nodes, as well as a node's messages to itself unless they cause a delivery.
     """
-
-    class Sender(correct):  # type: ignore[misc, valid-type]
-        def start(self) -> None:
-            super().start()
-            self.send_to_all(Initial(VALUES[0]))
-
-    nodes = {**dict.fromkeys(_names(n), correct), SENDER: Sender, **faulty}
-    with Simulation(nodes, seed=seed, latency=LATENCY, watch=("delivered",)) as world:
-        for _ in range(ROUNDS):
-            if len(world.trace) < MAX_EVENTS_PER_LINK * n * n:
-                world.wait(LATENCY[0])
-        delivered = {node: world.state(node)["delivered"] for node in nodes if node not in faulty}
+    with _start_broadcast(correct, n, faulty, seed) as world:
+        delivered = _finish_broadcast(world, faulty)
     trace = world.trace
     changes = {event.cause for event in trace if event.kind == "change"}
     needed = changes | {event.cause for event in trace if event.id in changes}
@@ -147,21 +143,35 @@ def draw_outcomes(outcomes: Mapping[tuple[int, int], str]) -> Picture:
     return box_rows([panel], panel.heading, legend)
 
 
-def check_reliable_broadcast(correct: type[Node], faults: Iterable[int] = (1,)) -> str:
-    """Simulate four attacks on nodes of a class, and report whether the correct nodes deliver what they must.
+def broadcasts_reliably(correct: type[Node]) -> Outcome:
+    """Check that the correct nodes deliver what they must in four attacks, on both four and seven nodes.
+
+    One size cannot distinguish all thresholds: for example, f + 1 equals 2f if f is 1.
 
     Args:
         correct: The class of the correct nodes, as for `run_broadcast`.
-        faults: The values of f to try, each with 3f + 1 nodes. One value cannot distinguish all thresholds: for
-            example, f + 1 equals 2f if f is 1.
+    """
+    failures = (_first_failure(correct, attack) for f in (1, 2) for attack in _attacks(f))
+    if failure := next(filter(None, failures), None):
+        return failure
+    return _simulate_attack(correct, next(attack for attack in _attacks(1) if attack.name == LEFT_BEHIND), seed=0)
+
+
+def check_reliable_broadcast(correct: type[Node], faults: Iterable[int] = (1,)) -> str:
+    """Return a line for each attack of `broadcasts_reliably`, and the verdict, as the chapter of ds101 1.2.0 expects.
+
+    Args:
+        correct: The class of the correct nodes, as for `run_broadcast`.
+        faults: The values of f to try, each with 3f + 1 nodes.
     """
     lines = []
     for f in faults:
         lines.append(f"With {3 * f + 1} nodes and f = {f}:")
-        for name, (faulty, allowed) in _attacks(f).items():
-            problems = (_problem(correct, 3 * f + 1, faulty, allowed, seed) for seed in range(SEEDS))
-            problem = next(filter(None, problems), None)
-            lines.append(f"✗ {name}: {problem}" if problem else f"✓ {name}")
+        for attack in _attacks(f):
+            failure = _first_failure(correct, attack)
+            lines.append(
+                f"✗ {attack.name}: {failure.result.headline.splitlines()[0]}" if failure else f"✓ {attack.name}"
+            )
     return "\n".join([*lines, "Not solved yet." if any("✗" in line for line in lines) else "Solved."])
 
 
@@ -214,8 +224,34 @@ def _names(n: int) -> list[str]:
     return [f"n{number}" for number in range(1, n + 1)]
 
 
-def _attacks(f: int) -> dict[str, tuple[dict[str, type[Node]], set[str | None]]]:
-    """Return the faulty nodes of each attack on 3f + 1 nodes, and the values that the others may all deliver."""
+def _start_broadcast(correct: type[Node], n: int, faulty: Mapping[str, type[Node]], seed: int) -> Simulation:
+    class Sender(correct):  # type: ignore[misc, valid-type]
+        def start(self) -> None:
+            super().start()
+            self.send_to_all(Initial(VALUES[0]))
+
+    nodes = {**dict.fromkeys(_names(n), correct), SENDER: Sender, **faulty}
+    return Simulation(nodes, seed=seed, latency=LATENCY, watch=("delivered",))
+
+
+def _finish_broadcast(world: Simulation, faulty: Mapping[str, type[Node]]) -> dict[str, str | None]:
+    """Run until no messages are in flight, and return the value that each correct node has delivered."""
+    for _ in range(ROUNDS):
+        if len(world.trace) < MAX_EVENTS_PER_LINK * len(world.nodes) ** 2:
+            world.wait(LATENCY[0])
+    return {node: world.state(node)["delivered"] for node in world.nodes if node not in faulty}
+
+
+class _Attack(NamedTuple):
+    """The faulty nodes of an attack, and the values that the others may all deliver."""
+
+    name: str
+    faulty: dict[str, type[Node]]
+    allowed: set[str | None]
+
+
+def _attacks(f: int) -> list[_Attack]:
+    """Return the attacks of f liars among 3f + 1 nodes."""
     names = _names(3 * f + 1)
     with_sender, without_sender = names[:f], names[-f:]
     favorite, *rest = names[f:]
@@ -234,24 +270,77 @@ def _attacks(f: int) -> dict[str, tuple[dict[str, type[Node]], set[str | None]]]
                 for node in rest:
                     self.send(node, Ready("C4"))
 
-    return {
-        "the liars stay silent": (dict.fromkeys(without_sender, liar()), {"B2"}),
-        "the liars send Ready for a false value": (dict.fromkeys(without_sender, rumor), {"B2"}),
-        "the liars help only one node to deliver": (dict.fromkeys(with_sender, liar(**enough_ready)), {"B2"}),
-        "the liars tempt one node to deliver too early": (dict.fromkeys(with_sender, Turncoat), {"B2", None}),
-    }
+    return [
+        _Attack("the liars stay silent", dict.fromkeys(without_sender, liar()), {"B2"}),
+        _Attack("the liars send Ready for a false value", dict.fromkeys(without_sender, rumor), {"B2"}),
+        _Attack(LEFT_BEHIND, dict.fromkeys(with_sender, liar(**enough_ready)), {"B2"}),
+        _Attack("the liars tempt one node to deliver too early", dict.fromkeys(with_sender, Turncoat), {"B2", None}),
+    ]
 
 
-def _problem(
-    correct: type[Node], n: int, faulty: Mapping[str, type[Node]], allowed: set[str | None], seed: int
-) -> str | None:
-    """Simulate one attack, and describe what went wrong, if anything."""
-    delivered, trace = run_broadcast(correct, n, faulty, seed)
-    readies = Counter((event.src, event.dst) for event in trace.filter(kinds=["send"], types=[Ready]))
-    if repeaters := [node for (node, _), count in readies.items() if count > 1 and node not in faulty]:
-        return f"{repeaters[0]} sent Ready more than once"
-    values = set(delivered.values())
-    return None if len(values) == 1 and values <= allowed else f"delivered {delivered}"
+def _first_failure(correct: type[Node], attack: _Attack) -> Outcome | None:
+    return first_unsolved(_simulate_attack(correct, attack, seed) for seed in range(SEEDS))
+
+
+def _simulate_attack(correct: type[Node], attack: _Attack, seed: int) -> Outcome:
+    n = 3 * len(attack.faulty) + 1
+    return simulate(partial(_start_broadcast, correct, n, attack.faulty, seed), partial(_judge_attack, attack))
+
+
+def _judge_attack(attack: _Attack, world: Simulation) -> CheckResult:
+    delivered = _finish_broadcast(world, attack.faulty)
+    liars = list(attack.faulty)
+    setting = (
+        f"In this run, {attack.name}. There are {len(world.nodes)} nodes, f is {len(liars)}, "
+        f"and {join_names(liars)} {'lie' if liars[1:] else 'lies'}."
+    )
+    sends = world.trace.filter(kinds=["send"], types=[Ready])
+    readies = [send for send in sends if send.src in delivered and send.dst in delivered and send.src != send.dst]
+    result = _repeated_ready(readies, world.trace)
+    if result is None:
+        result = _wrong_boards(attack, delivered, readies, world.trace)
+    if result is not None:
+        return replace(result, headline=f"{result.headline}\n{setting}")
+    solved = holds(f"The boards agreed in all four attacks, on both four and seven nodes.\n{setting}")
+    return replace(solved, about=tuple(send for send in readies if world.nodes[-1] in (send.src, send.dst))[::-1])
+
+
+def _repeated_ready(readies: Sequence[Event], trace: Trace) -> CheckResult | None:
+    first: dict[tuple[str, str], Event] = {}
+    for send in readies:
+        if (earlier := first.setdefault((send.src, send.dst), send)) is not send:
+            headline = f"{send.src} sent `Ready` to {send.dst} twice, but a node should send it only once."
+            trigger = next(event for event in trace if event.id == send.cause)
+            return broken(headline, about=[trigger, send, earlier])
+    return None
+
+
+def _wrong_boards(
+    attack: _Attack, delivered: Mapping[str, str | None], readies: Sequence[Event], trace: Trace
+) -> CheckResult | None:
+    """Describe what the boards show at the end, unless they all show a value that the attack allows."""
+    boards: dict[str | None, list[str]] = {}
+    for node, value in delivered.items():
+        boards.setdefault(value, []).append(node)
+    if len(boards) == 1 and boards.keys() <= attack.allowed:
+        return None
+    shown = ", but ".join(f"{join_names(nodes)} delivered {value or 'nothing'}" for value, nodes in boards.items())
+    gate = VALUES[0]
+    if rumor := next((send for send in readies if send.body["value"] != gate), None):
+        headline = f"{shown}. {rumor.src} should not have joined the liars' rumor about {rumor.body['value']}."
+        return broken(headline, about=_readies_received(trace, rumor.src, until=rumor))
+    changes = [event for event in trace.filter(kinds=["change"]) if gate in event.detail]
+    if changes and (None in attack.allowed or None not in boards):
+        headline = f"{shown}. A node should deliver only when all the others are certain to follow."
+        return broken(headline, about=[changes[0], *_readies_received(trace, changes[0].node, until=changes[0])])
+    blank = boards.get(None, list(delivered))[-1]
+    return broken(f"{shown}. Every correct node should have delivered {gate}.", about=_readies_received(trace, blank))
+
+
+def _readies_received(trace: Trace, node: str, until: Event | None = None) -> list[Event]:
+    """Return the arrivals of `Ready` at a node, latest first."""
+    events = trace.events[: trace.events.index(until)] if until else trace.events
+    return [event for event in reversed(events) if (event.kind, event.node, event.type) == ("deliver", node, "Ready")]
 
 
 def _no_conflict(view: View) -> bool:

@@ -20,6 +20,7 @@ from traceback import walk_tb
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.errors import Ds101Error, MessageStorm, NodeError
+from ds101.event import Event
 from ds101.explorer.result import Exploration, Violation
 from ds101.simulation import Simulation
 from ds101.trace import Trace
@@ -44,6 +45,19 @@ class Outcome:
     def is_solved(self) -> bool:
         """Whether the check has verified the answer. An inconclusive result does not count."""
         return self.result.verdict is Verdict.HOLDS
+
+    def showing(self, select: Callable[[Trace], Iterable[Event]]) -> Outcome:
+        """Return this outcome with only some events of its run, because the others would distract from the story."""
+        trace, rerun = self.result.trace, self.rerun
+        if trace is None or rerun is None:
+            return self
+
+        def excerpt(run: Trace) -> Trace:
+            kept = {event.id: event for event in select(run)}
+            events = [event if event.cause in kept else replace(event, cause=None) for event in kept.values()]
+            return Trace(events, run.nodes, timed=run.timed)
+
+        return Outcome(replace(self.result, trace=excerpt(trace)), lambda: excerpt(rerun()))
 
 
 def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], CheckResult]) -> Outcome:

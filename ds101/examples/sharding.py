@@ -13,16 +13,20 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from functools import lru_cache
+from dataclasses import dataclass, replace
+from functools import lru_cache, partial
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
 from ds101.checks.result import CheckResult, broken, check, holds
 from ds101.errors import NodeError
+from ds101.event import Event
+from ds101.examples.exercise import Outcome, simulate
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 from ds101.simulation import Simulation
+from ds101.text import join_names
+from ds101.trace import Trace
 
 if TYPE_CHECKING:
     from ds101.world import World
@@ -151,29 +155,80 @@ def rebalance(world: World, servers: Sequence[str]) -> dict[str, int]:
     return {node: len(photos - before[node]) for node, photos in stored_photos(world).items()}
 
 
-@check(hint=RING_HINT)
-def check_ring(stored: Mapping[str, Iterable[int]]) -> CheckResult:
-    """Every photo must be stored on its owner in a ring with one point per server."""
+def follows_the_ring(server: type[Node]) -> Outcome:
+    """Check that every photo is on its owner in the ring, while a cluster grows from two servers to five."""
+    for count in range(2, len(FIVE) + 1):
+        outcome = simulate(partial(Simulation, server, n=count, seed=1), _add_last_server)
+        if not outcome.is_solved:
+            return outcome
+    return outcome.showing(_moves_of_photos)
+
+
+def _moves_of_photos(trace: Trace) -> list[Event]:
+    """Return the messages that contain photos, and the requests that caused them. Most messages are empty."""
+    needed: set[str | None] = set()
+    for event in reversed(trace.events):
+        if event.body.get("photos") or event.id in needed:
+            needed |= {event.id, event.cause}
+    return [event for event in trace if event.id in needed and event.kind != "invoke"]
+
+
+def _add_last_server(world: Simulation) -> CheckResult:
+    *old_servers, newcomer = servers = world.nodes
+    try:
+        if len(old_servers) > 1:  # A single server already has all the photos.
+            rebalance(world, old_servers)
+        earlier_events = len(world.trace)
+        received = rebalance(world, servers)
+    except NodeError as error:
+        crash = error.crash
+        if not (crash and crash.exception == "KeyError" and crash.location and crash.location[2] == "send_away"):
+            raise
+        # The given method `send_away` has failed to look up what the reader's `owner` returned.
+        headline = f"`owner` returned `{crash.message}`, but it should return a server's name for every photo."
+        request = world.trace.filter(kinds=["deliver"], types=[Rebalance]).events[-1]
+        return replace(broken(headline, about=request), hint=RING_HINT)
+    events = world.trace.events[earlier_events:]
+    moves = [event for event in events if event.kind == "send" and event.body.get("photos")]
+    misplaced = _misplaced_photo(stored_photos(world))
+    if misplaced is None:
+        moved = f"When {newcomer} joined, only {sum(received.values())} photos moved."
+        return replace(holds(f"Every photo is on the next server clockwise. {moved}"), about=tuple(moves))
+    photo, holder, owner = misplaced
+    move = next((move for move in moves if photo in move.body["photos"]), None)
+    requests = {event.node: event for event in events if (event.kind, event.type) == ("deliver", Rebalance.__name__)}
+    ring = join_names([f"{name} is at {position:,}" for position, name in ring_points(servers)])
+    headline = (
+        f"Photo {photo} ended up on {holder}, but the next server clockwise is {owner}.\n"
+        f"The photo's hash is {stable_hash(photo):,}. On the ring, {ring}."
+    )
+    return replace(broken(headline, about=[requests[move.src if move else holder], move]), hint=RING_HINT)
+
+
+def _misplaced_photo(stored: Mapping[str, Iterable[int]]) -> tuple[int, str, str] | None:
+    """Return the first photo that is on the wrong server, with that server and the photo's owner."""
     for server, photos in stored.items():
         for photo in sorted(photos):
             if (owner := Ring()(photo, tuple(stored))) != server:
-                return broken(
-                    f"Not solved yet: photo {photo} is on {server}, but the next server clockwise is {owner}."
-                )
+                return photo, server, owner
+    return None
+
+
+# The chapters of ds101 1.2.0 and earlier call these checks.
+
+
+@check(hint=RING_HINT)
+def check_ring(stored: Mapping[str, Iterable[int]]) -> CheckResult:
+    """Every photo must be stored on its owner in a ring with one point per server."""
+    if misplaced := _misplaced_photo(stored):
+        photo, server, owner = misplaced
+        return broken(f"Not solved yet: photo {photo} is on {server}, but the next server clockwise is {owner}.")
     return holds("Solved: every photo is on the next server clockwise.")
 
 
 @check(hint=RING_HINT)
 def check_ring_server(server: type[Node]) -> CheckResult:
     """Every photo must be stored on its owner in the ring, while a simulated cluster grows from two servers to five."""
-    with Simulation(server, n=len(FIVE)) as world:
-        for count in range(2, len(FIVE) + 1):
-            servers = FIVE[:count]
-            try:
-                rebalance(world, servers)
-            except NodeError as error:
-                return broken("Not solved yet: `owner` must return one of the servers for every photo.", [str(error)])
-            stored = stored_photos(world)
-            if not (result := check_ring({name: stored[name] for name in servers})):
-                return result
-    return result
+    outcome = follows_the_ring(server)
+    headline = outcome.result.headline
+    return holds(f"Solved: {headline}") if outcome.is_solved else broken(f"Not solved yet: {headline}")

@@ -6,7 +6,8 @@ The databases, the coordinator and the participants are in the chapter on transa
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from ds101.checks.fields import Named
@@ -15,7 +16,9 @@ from ds101.draw.failure_summary import picture_of
 from ds101.draw.page import stack_diagrams
 from ds101.draw.picture import Picture
 from ds101.draw.style import recolored
-from ds101.history import Operation, Outcome
+from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.history import Operation
+from ds101.history import Outcome as CallOutcome
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation import Simulation
@@ -124,7 +127,7 @@ def run_transactions(database: type[Node], **clients: type[Transaction]) -> Tran
 
 def _operation(client: str, state: Mapping[str, Any]) -> Operation:
     steps = [("r", *item) for item in state["seen"].items()] + [("w", *item) for item in state["written"].items()]
-    outcomes: dict[str, Outcome] = {"committed": "ok", "aborted": "fail", "waiting": "info"}
+    outcomes: dict[str, CallOutcome] = {"committed": "ok", "aborted": "fail", "waiting": "info"}
     return Operation(client, "db", Named("txn", None, (steps,)), 0.0, 60.0, outcomes[state["status"]], steps)
 
 
@@ -172,9 +175,11 @@ def show_transfers(nodes: Mapping[str, type[Node]], *amounts: int) -> Picture:
     return Picture(svg, tuple(lines))
 
 
+_RecoveryCase = tuple[str, int, dict[str, Any], set[str]]
+
 # Each case has a description, the amount to transfer, the crash point, and the decisions that are acceptable.
 # Without a crash point, the coordinator restarts so quickly that the votes still reach it.
-RECOVERY_CASES: tuple[tuple[str, int, dict[str, Any], set[str]], ...] = (
+RECOVERY_CASES: tuple[_RecoveryCase, ...] = (
     ("after sending the first Commit", 10, {"after": Commit}, {"commit"}),
     ("after logging commit, before sending it", 10, {"before": Commit}, {"commit"}),
     ("after logging abort, before sending it", 500, {"before": Abort}, {"abort"}),
@@ -182,40 +187,70 @@ RECOVERY_CASES: tuple[tuple[str, int, dict[str, Any], set[str]], ...] = (
     ("after sending the first Prepare", 10, {"after": Prepare}, {"commit", "abort"}),
     ("just before both banks voted yes", 10, {}, {"commit", "abort"}),
 )
+RECOVERY_HINT = "What may the banks already know at this point, and what does the coordinator's log say?"
+PAST_TENSE = {"commit": "committed", "abort": "aborted"}
 
 
-@check(hint="What may the banks already know at this point, and what does the coordinator's log say?")
-def check_recovery(coordinator: type[Node], participant: type[Node]) -> CheckResult:
-    """Both banks must reach the same valid decision after the coordinator restarts.
-
-    The check simulates a crash and a restart at each point in `RECOVERY_CASES`.
+def recovers_safely(coordinator: type[Node], participant: type[Node]) -> Outcome:
+    """Check that both banks reach the same valid decision after a crash at each point in `RECOVERY_CASES`.
 
     Args:
         coordinator: The class of the coordinator.
         participant: The class of the participants, whose `wal` attribute records "commit" or "abort". An account
             must be able to pay 10 euros, but not 500.
     """
-    for description, euros, crash_point, acceptable in RECOVERY_CASES:
-        nodes = {"coordinator": coordinator, **dict.fromkeys(BANKS, participant)}
-        with Simulation(nodes, seed=1, latency=LATENCY) as world:
-            world.send("coordinator", Transfer(euros))
-            if crash_point:
-                world.crash("coordinator", **crash_point)
-                world.wait(1)
-            else:
-                world.wait(1.5 * LATENCY)  # Transfer has arrived, and the Prepare messages are halfway to the banks.
-                world.crash("coordinator")
-            if world.condition("coordinator") != "crashed":
-                return broken(f"Not solved yet: the coordinator never reached the point {description}.")
-            world.restart("coordinator")
-            world.wait(1)
-            logs = {bank: tuple(world.state(bank)["wal"]) for bank in BANKS}
-        decisions = [set(log) & {"commit", "abort"} for log in logs.values()]
-        if not any(decisions == [{decision}] * len(BANKS) for decision in acceptable):
-            return broken(
-                f"Not solved yet: the coordinator crashed {description}, and restarted. "
-                f"Both banks must end with the same decision ({' or '.join(sorted(acceptable))}).",
-                [f"log of {bank}: {', '.join(log) or 'empty'}" for bank, log in logs.items()],
-                draw=picture_of(world.trace),
-            )
-    return holds(f"Solved: both banks reached the right decision at all {len(RECOVERY_CASES)} crash points.")
+    nodes = {"coordinator": coordinator, **dict.fromkeys(BANKS, participant)}
+    create = partial(Simulation, nodes, seed=1, latency=LATENCY)
+    outcomes = [simulate(create, partial(_crash_and_restart, case)) for case in RECOVERY_CASES]
+    return first_unsolved(outcomes) or outcomes[0]
+
+
+def _crash_and_restart(case: _RecoveryCase, world: Simulation) -> CheckResult:
+    description, euros, crash_point, acceptable = case
+    world.send("coordinator", Transfer(euros))
+    if crash_point:
+        world.crash("coordinator", **crash_point)
+        world.wait(1)
+    else:
+        world.wait(1.5 * LATENCY)  # Transfer has arrived, and the Prepare messages are halfway to the banks.
+        world.crash("coordinator")
+    if world.condition("coordinator") != "crashed":
+        return broken(f"The coordinator should have crashed {description}, but it never got that far.")
+    world.restart("coordinator")
+    world.wait(1)
+    logs = {bank: tuple(world.state(bank)["wal"]) for bank in BANKS}
+    restart = world.trace.filter(kinds=["restart"]).events[0]
+    announcements = world.trace.filter(kinds=["send"], types=[Commit, Abort]).events
+    decisions = [set(log) & PAST_TENSE.keys() for log in logs.values()]
+    if any(decisions == [{decision}] * len(BANKS) for decision in acceptable):
+        result = holds(
+            f"Both banks reached the right decision at all {len(RECOVERY_CASES)} crash points.\n"
+            f"In this run, the coordinator crashed {description}, and restarted."
+        )
+        return replace(result, about=announcements[::-1])
+    fates = ", and ".join(f"{bank} {_fate(log)}" for bank, log in logs.items())
+    expected = " or both ".join(PAST_TENSE[decision] for decision in sorted(acceptable))
+    headline = (
+        f"{fates}. They should have both {expected}.\n"
+        f"The coordinator crashed {description}, and restarted. Ada's transfer was {euros} euros."
+    )
+    return replace(broken(headline, about=[restart, *announcements]), hint=RECOVERY_HINT)
+
+
+def _fate(log: Sequence[str]) -> str:
+    """Say what became of a bank's half of the transfer."""
+    decisions = [PAST_TENSE[record] for record in dict.fromkeys(log) if record in PAST_TENSE]
+    return " but then ".join(decisions) or ("is still in doubt" if log else "heard nothing")
+
+
+@check(hint=RECOVERY_HINT)
+def check_recovery(coordinator: type[Node], participant: type[Node]) -> CheckResult:
+    """Both banks must reach the same valid decision after the coordinator restarts.
+
+    The chapter of ds101 1.2.0 calls this check. Its arguments are those of `recovers_safely`.
+    """
+    outcome = recovers_safely(coordinator, participant)
+    headline, trace = outcome.result.headline, outcome.result.trace
+    if outcome.is_solved:
+        return holds(f"Solved: {headline.splitlines()[0]}")
+    return broken(f"Not solved yet: {headline}", draw=picture_of(trace) if trace else None)
