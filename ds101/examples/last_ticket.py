@@ -37,7 +37,8 @@ def sells_two_tickets(stock: type[Node], buy: type[Message]) -> Outcome:
         return outcome
 
     def sell(world: Simulation) -> CheckResult:
-        world.run(clients)
+        for buyer, calls in clients.items():  # One at a time, so that the picture shows the sales before the refusal.
+            world.run({buyer: calls})
         return _judge(world.trace)
 
     return simulate(partial(Simulation, {"stock": stock}, seed=1), sell)

@@ -24,7 +24,7 @@ NOT_TERMS = """
     put, range, replace the marked line, run, try another, use idempotent operations, what ada sees,
     write the three handlers,
 
-    designing data-intensive applications
+    by its former name, designing data-intensive applications
 """
 
 
