@@ -14,18 +14,22 @@ far   2 values: median 160 ms, maximum 160 ms
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from itertools import pairwise
 from math import ceil, floor, log10
 
 from ds101.draw.picture import Picture
 from ds101.draw.style import LARGE_FONT, TYPES, stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, enlarge_labels, line, number, path, rectangle, text
-from ds101.draw.text_format import text_width
+from ds101.draw.text_format import text_width, wrap
 from ds101.text import plain
 
 # Sizes in pixels.
 WIDTH = 720
+NARROW_WIDTH = 440
+TITLE_FONT = 14
 MARGIN, FONT = 16, LARGE_FONT
 LINE = 18  # The minimum distance between the baselines of two labels.
 ROW, BAR = 30, 16  # The spacing and thickness of bars.
@@ -37,6 +41,23 @@ STACK = 160  # The preferred maximum height of a stack of dots.
 DOT_LAYOUTS = ((8.0, 1), (5.2, 1), (3.1, 1), *((8.0, abreast) for abreast in range(3, 9)))
 MAX_MARKERS = 40  # More markers than this would hide the line.
 MARKERS = ("M-4 0a4 4 0 1 0 8 0a4 4 0 1 0-8 0", "M-4-4h8v8h-8z", "M0-5l5 9h-10z", "M-5 0l5-5l5 5l-5 5z")  # By series.
+
+_width = ContextVar("width", default=WIDTH)
+
+
+@contextmanager
+def narrow_charts() -> Iterator[None]:
+    """Draw the charts in this block for a card, which would shrink a wide chart until its labels were unreadable."""
+    token = _width.set(NARROW_WIDTH)
+    try:
+        yield
+    finally:
+        _width.reset(token)
+
+
+def is_narrow() -> bool:
+    """Return whether charts are being drawn for a card, so that they should be `NARROW_WIDTH` pixels wide."""
+    return _width.get() == NARROW_WIDTH
 
 
 def bars(values: Mapping[str, float], unit: str = "", *, title: str = "") -> Picture:
@@ -52,7 +73,7 @@ def bars(values: Mapping[str, float], unit: str = "", *, title: str = "") -> Pic
     """
     left = MARGIN + _widest(values) + 12
     labels = {name: _with_unit(value, unit) for name, value in values.items()}
-    room = WIDTH - left - MARGIN - _widest(labels.values()) - 8
+    room = _width.get() - left - MARGIN - _widest(labels.values()) - 8
     maximum = max([abs(value) for value in values.values()], default=0) or 1
     canvas, top = SvgCanvas(), _top(title)
     for row, (name, value) in enumerate(values.items()):
@@ -84,7 +105,7 @@ def curve(series: Mapping[str, Mapping[float, float]], *, x: str, y: str, title:
     y_ticks = ticks(max([value for points in series.values() for value in points.values()], default=1))
     x_ticks = ticks(max(x_values, default=1))
     left, top = MARGIN + max(text_width(format_number(tick), FONT) for tick in y_ticks) + 10, _top(title) + 24
-    width, bottom = WIDTH - left - MARGIN - _widest(series) - 14, top + HEIGHT
+    width, bottom = _width.get() - left - MARGIN - _widest(series) - 14, top + HEIGHT
     canvas = SvgCanvas()
 
     def place(x_value: float, value: float) -> tuple[float, float]:
@@ -140,7 +161,7 @@ def dots(groups: Mapping[str, Sequence[float]], unit: str = "", *, title: str = 
     """
     left, top = MARGIN + _widest(groups) + 16, _top(title)
     x_ticks = ticks(max([value for values in groups.values() for value in values], default=1))
-    width = WIDTH - left - MARGIN - _widest([_with_unit(x_ticks[-1], unit)]) / 2
+    width = _width.get() - left - MARGIN - _widest([_with_unit(x_ticks[-1], unit)]) / 2
     offsets = {name: [width * value / x_ticks[-1] for value in values] for name, values in groups.items()}
     pitch, abreast = _dot_layout(offsets.values())
     radius = pitch * (0.42 if abreast == 1 else 0.33)
@@ -227,7 +248,13 @@ def _spread_out(heights: Sequence[float], lowest: float) -> list[float]:
 
 
 def _top(title: str) -> int:
-    return 44 if title else 18
+    return 26 + LINE * len(_title_lines(title)) if title else 18
+
+
+def _title_lines(title: str) -> list[str]:
+    if not is_narrow():
+        return [plain(title)]
+    return wrap(plain(title), NARROW_WIDTH - 2 * MARGIN, TITLE_FONT, 3, "bold")
 
 
 def _widest(labels: Iterable[str]) -> float:
@@ -244,8 +271,8 @@ def _table(rows: Sequence[Sequence[str]]) -> tuple[str, ...]:
 
 
 def _svg(canvas: SvgCanvas, height: float, title: str, sentences: Sequence[str]) -> str:
-    canvas.add("ground", rectangle(0.5, 0.5, WIDTH - 1, height - 1, "d-card", 8))
-    if title:
-        canvas.add("labels", text(MARGIN, 26, plain(title), "d-title"))
+    canvas.add("ground", rectangle(0.5, 0.5, _width.get() - 1, height - 1, "d-card", 8))
+    for row, words in enumerate(_title_lines(title) if title else ()):
+        canvas.add("labels", text(MARGIN, 26 + LINE * row, words, "d-title"))
     style = stylesheet(True) + enlarge_labels(canvas)
-    return document(canvas, WIDTH, height, plain(title) or "Measurements", " ".join(sentences), style)
+    return document(canvas, _width.get(), height, plain(title) or "Measurements", " ".join(sentences), style)

@@ -74,7 +74,9 @@ class SketchCanvas(svg.SvgCanvas):
         full = full or text
         self.add("labels", markup.replace("<text", f'<text style="{style}"', 1), full if full != shown else "")
 
-    def picture(self, height: float, words: Sequence[str], clocks: Sequence[str], omission: str) -> Picture:
+    def picture(
+        self, height: float, words: Sequence[str], clocks: Sequence[str], omission: str, *, works: bool = False
+    ) -> Picture:
         """Finish the sketch with notes about skewed clocks and about what it omits, if there are any."""
         lines = [truncate(plain(line), MAX_LINE_LENGTH) for line in (*words, *clocks)]
         for note in clocks:
@@ -84,7 +86,8 @@ class SketchCanvas(svg.SvgCanvas):
             height += LINE_HEIGHT + 2
             lines.append(f"Not shown: {omission}")
             self.label(complex(WIDTH, height - 4), lines[-1], GRAY, align=1)
-        markup = svg.document(self, WIDTH, height, "The run that failed", "\n".join(lines), stylesheet(in_page=True))
+        title = "A run that works" if works else "The run that failed"
+        markup = svg.document(self, WIDTH, height, title, "\n".join(lines), stylesheet(in_page=True))
         return Picture(markup, tuple(lines))
 
 

@@ -101,7 +101,8 @@ class ExchangeSketch:
             if each.kind not in ("heal", "restart", "resume")
         )
         omission = ", ".join(counted(count, noun) for noun, count in omitted.items())
-        return self.canvas.picture(self.bottom, words, clock_notes(self.selection.moments, self.shown), omission)
+        clocks = clock_notes(self.selection.moments, self.shown)
+        return self.canvas.picture(self.bottom, words, clocks, omission, works=self.selection.works)
 
     def _color(self, row: Row) -> str:
         if self.selection.wrong in row or row[0].kind in ("error", "info", "fail") or row[0].event.is_refusal:
@@ -111,7 +112,7 @@ class ExchangeSketch:
         return BLUE if any(map(self._is_bold, row)) else GRAY
 
     def _is_bold(self, moment: Moment) -> bool:
-        return moment in self.selection.essential or moment in self.selection.chain
+        return self.selection.works or moment in self.selection.essential or moment in self.selection.chain
 
     def _write(self, x: float, lines: Sequence[str], color: str, full: str, align: float) -> None:
         for index, line in enumerate(lines):

@@ -135,6 +135,7 @@ def moments_of(trace: Events, named: Collection[str]) -> dict[str, Moment]:
     moments: dict[str, Moment] = {}
     received: dict[str, Moment] = {}  # The latest delivery to each node or client.
     calls: dict[str, Moment] = {}  # By the address that the reply goes to.
+    has_raised = False
     for position, event in enumerate(events):
         if event.id in ended or (_is_minor(event, failed) and event.id not in named):
             continue
@@ -162,7 +163,9 @@ def moments_of(trace: Events, named: Collection[str]) -> dict[str, Moment]:
         if not moment.is_message and event.kind not in ("fire", "invoke"):
             moment.note = _note(event, healed.get(event.id))
         if cause and event.kind == "info" and trace.timed:
-            moment.note = f"no reply in {duration(event.at - cause.event.at)}"
+            # An exception ends a call at once, so the time would look like a very short timeout.
+            moment.note = "no reply" if has_raised else f"no reply in {duration(event.at - cause.event.at)}"
+        has_raised = has_raised or event.kind == "error"
     return moments
 
 

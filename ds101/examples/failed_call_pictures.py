@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ds101.draw.picture import Picture
-from ds101.draw.plots import ticks
+from ds101.draw.plots import NARROW_WIDTH, is_narrow, ticks
 from ds101.draw.style import ROOT, stylesheet
 from ds101.draw.svg import SvgCanvas, document, line, path, rectangle, text
 from ds101.examples.box_rows import BLUE, GREEN, PURPLE, RED
 
-WIDTH, LEFT, PLOT_WIDTH = 760, 52, 580  # Sizes in pixels.
+WIDTH, LEFT, LEGEND_WIDTH = 760, 52, 128  # Sizes in pixels.
 STYLE = f"""
 .{ROOT} .f-text{{font-size:13px}}
 .{ROOT} .f-center{{text-anchor:middle}}
@@ -35,9 +35,11 @@ class Load:
 def draw_load(load: Load, title: str) -> Picture:
     """Draw the offered load, the queue and the timely replies on one time axis, with the pause shaded."""
     duration = load.step * len(load.waiting)
-    canvas, right, top = SvgCanvas(), LEFT + PLOT_WIDTH, 82.0
-    start, end = (LEFT + PLOT_WIDTH * time / duration for time in load.pause)
-    pitch = PLOT_WIDTH / len(load.waiting)
+    width = NARROW_WIDTH if is_narrow() else WIDTH
+    plot_width = width - LEFT - LEGEND_WIDTH
+    canvas, right, top = SvgCanvas(), LEFT + plot_width, 82.0
+    start, end = (LEFT + plot_width * time / duration for time in load.pause)
+    pitch = plot_width / len(load.waiting)
     sent = [("first attempts", BLUE, load.first_attempts), ("retries", RED, load.retries)]
     panels = [
         ("Requests sent per second", 140, sent),
@@ -69,9 +71,9 @@ def draw_load(load: Load, title: str) -> Picture:
             canvas.add("labels", text((start + end) / 2, top + 17, "paused", f"{CENTERED} d-mark"))
         top = bottom + 46
     for second in range(round(duration) + 1):
-        canvas.add("labels", text(LEFT + PLOT_WIDTH * second / duration, bottom + 20, f"{second} s", CENTERED))
+        canvas.add("labels", text(LEFT + plot_width * second / duration, bottom + 20, f"{second} s", CENTERED))
     pause = f"The server is paused from second {load.pause[0]:g} to second {load.pause[1]:g}."
-    return _picture(canvas, bottom + 34, title, [pause, *lines])
+    return _picture(canvas, bottom + 34, title, [pause, *lines], width)
 
 
 def five_causes(totals: Mapping[str, int]) -> Picture:
@@ -124,7 +126,7 @@ def _arrow(canvas: SvgCanvas, tail: complex, tip: complex, color: str) -> None:
     canvas.add("arrows", path("M" + "L".join(f"{p.real:.1f} {p.imag:.1f}" for p in corners) + "z", f"d-tip {color}"))
 
 
-def _picture(canvas: SvgCanvas, height: float, title: str, lines: Sequence[str]) -> Picture:
-    canvas.add("ground", rectangle(0.5, 0.5, WIDTH - 1, height - 1, "d-card", 8))
+def _picture(canvas: SvgCanvas, height: float, title: str, lines: Sequence[str], width: int = WIDTH) -> Picture:
+    canvas.add("ground", rectangle(0.5, 0.5, width - 1, height - 1, "d-card", 8))
     canvas.add("labels", text(16, 28, title, "d-title"))
-    return Picture(document(canvas, WIDTH, height, title, " ".join(lines), stylesheet(True) + STYLE), tuple(lines))
+    return Picture(document(canvas, width, height, title, " ".join(lines), stylesheet(True) + STYLE), tuple(lines))

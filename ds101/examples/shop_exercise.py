@@ -11,6 +11,8 @@ from ds101.history import Call
 from ds101.model.node import Node
 from ds101.simulation import Simulation
 
+MAX_ASKS = 200  # Only a request that travels in a circle is sent this often.
+
 
 def acts_as_one_shop(shop: type[Node]) -> Outcome:
     """Check that Ada gets each price from its owner, although she asks only n1."""
@@ -20,6 +22,9 @@ def acts_as_one_shop(shop: type[Node]) -> Outcome:
 def _ask_for_prices(world: Simulation) -> CheckResult:
     for owner, (item, cents) in zip(world.nodes, PRICES.items(), strict=True):
         (call,) = world.run({"ada": [Call("n1", Ask(item))]})
+        if call.outcome != "ok" and len(world.trace.filter(types=[Ask], kinds=["send"])) > MAX_ASKS:
+            problem = f"Ada asked n1 for the price of the {item}, but the nodes kept forwarding her request."
+            return broken(f"{problem} It should have stopped at {owner}, with a reply to Ada.", about=call)
         if call.outcome != "ok":
             return broken(f"Ada asked n1 for the price of the {item}, but she got no reply.", about=call)
         if call.reply != Price(item, cents):

@@ -10,6 +10,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.debugger import Debugger, Step, record
+from ds101.draw.plots import narrow_charts
 from ds101.errors import Crash, MessageStorm, NodeError
 from ds101.examples.exercise import Outcome
 from ds101.introspection.user_code import is_user_code
@@ -17,7 +18,7 @@ from ds101.labs.checking.old_code import old_code_warning
 from ds101.labs.ladders.repetition import MAX_SECONDS, is_slow
 from ds101.labs.reports.card.composition import STATUSES, with_message
 from ds101.labs.reports.card.evidence import graded_evidence, working_evidence
-from ds101.labs.reports.card.model import Card, Status
+from ds101.labs.reports.card.model import Card, Evidence, Status
 from ds101.labs.reports.excerpts import class_at
 from ds101.labs.reports.screens import open_screen
 from ds101.labs.stages.crash_results import explain_crash
@@ -57,7 +58,7 @@ def _name_of(answer: object) -> str:
 def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any, ...]) -> Outcome:
     """Run a check. Its many runs print nothing, because the card shows only what its own run printed."""
     try:
-        with capturing(), handler_timeout():
+        with capturing(), handler_timeout(), narrow_charts():
             outcome = check(answer, *given)
     except Exception as error:  # An answer can fail in any way, even before it runs on a node.
         return Outcome(explain_crash(error))
@@ -71,29 +72,59 @@ def _outcome(answer: type[Node], check: Callable[..., Outcome], given: tuple[Any
 
 
 def _card(title: str, answer: type[Node], outcome: Outcome) -> Card:
-    result, hint = _diagnosed(answer, outcome)
+    result = outcome.result if outcome.is_solved else _diagnosed(answer, outcome.result)
+    has_own_hint = not (
+        outcome.is_solved or result.brief or result.has_stock_hint or isinstance(result.evidence, Crash)
+    )
+    hint = result.hint if has_own_hint else ""
     debugger = _debugger(result, outcome.rerun)
     if outcome.is_solved:
         label, evidence = SOLVED, working_evidence(result, debugger)
     else:
-        label, evidence = UNSOLVED, graded_evidence(result, debugger, {answer.__name__: answer})
+        label, evidence = UNSOLVED, _failure_evidence(answer, result, debugger)
     card = Card(title, STATUSES[result.verdict], label, "", "", hint=hint, evidence=evidence, covers_task=True)
     mistakes = mistakes_in(answer).split("\n\n")
     notes = tuple(mistake for mistake in mistakes if mistake.partition("\n")[0] not in result.headline)
     return with_message(replace(card, notes=notes), result)
 
 
-def _diagnosed(answer: type[Node], outcome: Outcome) -> tuple[CheckResult, str]:
-    """Return the result to show, and its hint. A mistake that explains a failure leads, and its effect follows."""
-    result = outcome.result
-    if outcome.is_solved:
-        return result, ""
+def _diagnosed(answer: type[Node], result: CheckResult) -> CheckResult:
+    """Lead with the mistake that explains a failure, if there is one. Its effect and its remedy follow."""
     crash = result.evidence if isinstance(result.evidence, Crash) else None
     cause = mistake_behind(answer, result.trace.events if result.trace else (), crash)
     if cause is None:
-        return result, "" if result.has_stock_hint or crash else result.hint
-    effect = "" if cause.problem in result.headline else result.headline.partition("\n")[0]
-    return replace(result, headline=cause.text(), brief=True, location=cause.location), effect
+        return result
+    if cause.problem not in result.headline:
+        effect = result.headline.partition("\n")[0]
+        cause = cause._replace(remedy=f"{effect}\n{cause.remedy}")
+    return replace(result, headline=cause.text(), brief=True, location=cause.location)
+
+
+def _failure_evidence(answer: type[Node], result: CheckResult, debugger: Debugger | None) -> Evidence:
+    """Return what a failure's card shows. Unless an error names a line, it leads with the reader's own code."""
+    parts = {_name_of(answer): answer}
+    evidence = graded_evidence(result, debugger, parts)
+    if debugger is None or result.location or isinstance(result.evidence, Crash):
+        return evidence
+    own_steps = tuple(_without_inherited_lines(step, answer) for step in debugger.recording.steps)
+    if own_steps == debugger.recording.steps:
+        return evidence
+    own_code = Debugger(replace(debugger.recording, steps=own_steps))
+    return replace(graded_evidence(result, own_code, parts), debugger=evidence.debugger)
+
+
+def _without_inherited_lines(step: Step, answer: type[Node]) -> Step:
+    """Reduce a step that ran the reader's class to the reader's code, so that no line of a given class is blamed."""
+    if all(class_at(line) != answer.__name__ for line in step.lines):
+        return step
+    given = {base.__name__ for base in answer.__mro__} - {answer.__name__}
+    own = {line for line in step.lines if is_user_code(line.file) and class_at(line) not in given}
+    return replace(
+        step,
+        lines=tuple(line for line in step.lines if line in own),
+        latest_lines=tuple(line for line in step.latest_lines if line in own),
+        sends=tuple(send if send.line in own else send._replace(line=None) for send in step.sends),
+    )
 
 
 def _debugger(result: CheckResult, rerun: Callable[[], Any] | None) -> Debugger | None:

@@ -1,4 +1,4 @@
-"""Find the mistake behind a failure outside a lab. Each function returns its text, or an empty string.
+"""Find the mistake behind a failure outside a lab. Most functions return its text, or an empty string.
 
 A node can have any design, and only an explanation depends on these functions, so they never raise an exception.
 """
@@ -123,6 +123,20 @@ def warning_about(classes: Mapping[str, type[Node]], events: Sequence[Event]) ->
 @_never_raising
 def mistakes_in(node_class: type[Node]) -> str:
     """Describe the mistakes that need no run to confirm them. The node may have to handle any type in its module."""
+    findings = _evident_findings(node_class)
+    return "\n\n".join(f"{WARNING if each.symptom is Symptom.NONE else ''}{each.text()}" for each in findings)
+
+
+def mistake_behind(node_class: type[Node], events: Sequence[Event], crash: Crash | None) -> Finding | None:
+    """Return the first of the mistakes that `mistakes_in` describes whose symptom a failed run shows."""
+    with suppress(Exception):
+        for finding in _evident_findings(node_class):
+            if explains_crash(finding, crash) if crash else explains_run(finding, events):
+                return finding
+    return None
+
+
+def _evident_findings(node_class: type[Node]) -> list[Finding]:
     source = Source(node_class, {})
     namespace = source.functions[0].value.__globals__ if source.functions else {}
     findings = [each for each in findings_in(Source(node_class, namespace)) if each.symptom not in SILENT]
@@ -130,8 +144,7 @@ def mistakes_in(node_class: type[Node]) -> str:
     for finding in findings:  # Several types can fit a method without `@on`. Its line may name the right one.
         if by_line.setdefault(finding.location, finding).symptom is Symptom.SWALLOWED and _names_its_type(finding):
             by_line[finding.location] = finding
-    paragraphs = (f"{WARNING if each.symptom is Symptom.NONE else ''}{each.text()}" for each in by_line.values())
-    return "\n\n".join(paragraphs)
+    return list(by_line.values())
 
 
 def _names_its_type(finding: Finding) -> bool:

@@ -273,3 +273,12 @@ def test_a_message_that_its_receiver_refuses_arrives_and_is_not_called_lost(run,
     assert f"Price {words}" in trace.svg()
     assert "lost" not in trace.svg()
     assert f"✗ {reason}" in trace.text()
+
+
+@pytest.mark.parametrize(("calls", "shown"), [(5, 5), (20, 7)])
+def test_a_run_that_works_shows_whole_exchanges_in_order(run, calls, shown):
+    for number in range(calls):
+        run.call("Write", "Done", number=number)
+    lines = [line for line in run.sketch(works=True).text if not line.startswith("Not shown")]
+    exchanges = [(f"c1 → n1: Write(number={number})", "n1 → c1: Done()") for number in range(calls - shown, calls)]
+    assert [line.partition("  ")[2] for line in lines] == [line for exchange in exchanges for line in exchange]

@@ -9,7 +9,8 @@ from cards import unwrapped
 
 from ds101 import Call, Message, Node, Simulation, Timer, explore, on
 from ds101.checks.result import broken, holds
-from ds101.examples.exercise import STORM_EVENTS, first_unsolved, outcome_of, simulate
+from ds101.draw.plots import NARROW_WIDTH, WIDTH, bars
+from ds101.examples.exercise import STORM_EVENTS, Outcome, first_unsolved, outcome_of, simulate
 from ds101.labs import check_exercise
 from ds101.labs.reports import screens
 from ds101.labs.reports.card.metadata import CARD_KEY
@@ -195,6 +196,14 @@ def test_a_nodes_error_takes_precedence_over_the_failed_inspection_that_it_cause
     assert simulated(Misspelled, inspect_state).result.evidence.exception == "AttributeError"
 
 
+def test_an_excerpt_of_a_run_can_be_repeated_and_has_no_missing_causes():
+    outcome = simulated(Wrong).showing(lambda trace: trace.filter(types=[Pong], kinds=["send", "deliver"]))
+    events = outcome.result.trace.events
+    assert {event.type for event in events} == {"Pong"}
+    assert {event.cause for event in events} <= {None, *(event.id for event in events)}
+    assert outcome.rerun().events == events
+
+
 # Cards
 
 
@@ -315,6 +324,34 @@ def test_the_card_shows_the_readers_method_and_not_the_handler_that_it_inherits(
     text = cell.check(Wrong, simulated)
     assert "return 2" in text
     assert "def answer" not in text
+
+
+class Returning(Correct):
+    @on(Ping)
+    def answer(self, ping, sender):
+        return Pong(1)
+
+
+def test_a_mistake_that_explains_the_failure_leads_the_card_and_is_marked(cell):
+    text = cell.check(Returning, simulated)
+    assert text.splitlines()[2].startswith("✗ answer returns its Pong")
+    assert text.count("a return value is not sent") == 1
+    assert marked_line(text) == "return Pong(1)"
+    assert cell.has_picture
+
+
+def test_a_call_that_an_exception_ends_does_not_look_like_a_timeout(cell):
+    assert "no reply in" not in cell.check(Misspelled, simulated)
+
+
+def test_a_chart_is_drawn_narrow_enough_for_the_card(cell):
+    def charted(answer):
+        chart = bars({"yours": 3})
+        return Outcome(holds("It is fast.", draw=lambda _: chart))
+
+    cell.check(Correct, charted)
+    assert f'viewBox="0 0 {NARROW_WIDTH} ' in cell.versions[-1].html
+    assert f'viewBox="0 0 {WIDTH} ' in bars({"yours": 3}).svg
 
 
 @both_checks
