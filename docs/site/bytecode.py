@@ -16,12 +16,18 @@ from zipfile import ZipFile
 
 HEADER = MAGIC_NUMBER + b"\x01" + bytes(11)  # This flag tells Python not to check the source for changes (PEP 552).
 TYPICAL_RUNS = """
-from ds101 import widgets
+from ds101 import Node, on, widgets
 from ds101.browser import dependencies, playground
-from ds101.labs import check
+from ds101.examples import Ask
+from ds101.examples.shop_exercise import acts_as_one_shop
+from ds101.labs import check, check_exercise
 display(playground.simulate(globals()), playground.model_check(globals()).counterexample)
 def total_order(log): return log
 check("lab05", total_order)
+class SilentShop(Node):
+    @on(Ask)
+    def answer(self, ask, sender): pass
+check_exercise(SilentShop, acts_as_one_shop)
 """
 
 

@@ -11,6 +11,10 @@ def button(cell: Locator, name: str) -> Locator:
     return cell.locator(".ds101-toolbar").get_by_role("button", name=name)
 
 
+def card(cell: Locator) -> Locator:
+    return cell.frame_locator(".lab-panel .ds101-frame").locator(".ds101-card")
+
+
 def choose(radio: Locator) -> None:
     expect(radio).to_be_visible()
     radio.press("Space")

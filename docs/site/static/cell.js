@@ -86,6 +86,7 @@ export class EditableCell {
   }
 
   async goToLine(line) {
+    this.input.closest("details")?.setAttribute("open", "");
     await this.#open();
     this.#editor?.goToLine(line);
   }

@@ -2,12 +2,14 @@
 
 import { EditableCell, element } from "./cell.js";
 import { findDraft } from "./chapter_drafts.js";
+import { checkOf, Exercise } from "./chapter_exercise.js";
 import { labelOutdated } from "./chapter_outdated.js";
 import { addFinishedBoxes } from "./chapter_progress.js";
 import { ChapterRunner } from "./chapter_runner.js";
 import { listLeftovers, warnIfUnsaved } from "./draft_notes.js";
 import { Drafts } from "./drafts.js";
 import { listLeftoverFixes } from "./puzzle_storage.js";
+import { reveal } from "./reveal.js";
 
 // Recorded outputs whose controls need Python: live views, and the buttons that partition a network.
 const NEEDS_PYTHON = ".ds101-player[data-live], .ds101-widget:has(button[data-say])";
@@ -21,7 +23,7 @@ const editors = new Map(); // The editable cells, by the keys of their drafts.
 const [, numberedPath, title] = /^(.*\/\d*)(.*?)(?:\.html)?$/.exec(location.pathname);
 const drafts = new Drafts(`ds101-draft:${numberedPath}`, (key, text) => {
   if (editors.has(key)) showDraft(editors.get(key), text, "Updated with the changes from another tab.");
-  labelOutdated(cells, page.cells);
+  showChanges();
 });
 const cells = page.cells.map(({ id, source, runnable, question, fold }, index) => {
   const number = page.cells.slice(0, index + 1).filter((cell) => cell.question === question).length;
@@ -33,6 +35,13 @@ const cells = page.cells.map(({ id, source, runnable, question, fold }, index) =
   else hosts[index].prepend(caption);
   return cell;
 });
+const exercises = new Map(); // The exercises, by the indexes of their checks.
+for (const [index, answer] of cells.entries()) {
+  const check = checkOf(index, page.cells);
+  if (check < 0) continue;
+  const inputs = page.cells[check].inputs.map((input) => cells[input]);
+  exercises.set(check, new Exercise({ answer, check: cells[check], inputs, cells: cells.slice(0, check) }));
+}
 const runner = new ChapterRunner(cells, page.files, progress);
 let queue = Promise.resolve();
 labelOutdated(cells, page.cells);
@@ -63,16 +72,20 @@ function foldCode(host, text, caption, open) {
 function editable(index, id, label, source) {
   const saved = findDraft(drafts, { id, source }, page.cells);
   const key = saved && !editors.has(saved) ? saved : `${title}.html:${id}`;
+  const check = checkOf(index, page.cells);
   const cell = new EditableCell(hosts[index], {
     label,
     source,
-    onRun: () => enqueue(index),
+    runLabel: check < 0 ? "Run" : "Run and check",
+    onRun: () => runInView(check < 0 ? index : check),
+    onRestore: () => exercises.get(index)?.panel?.reset(),
     onStop: stop,
     onChange: (text) => {
       drafts.set(key, cell.edited ? text : null);
-      labelOutdated(cells, page.cells);
+      showChanges();
     },
   });
+  if (check >= 0) cell.onCheck = () => runInView(check);
   editors.set(key, cell);
   const draft = drafts.get(key);
   if (draft !== null) showDraft(cell, draft, "This is your edited version, which has not been run yet.");
@@ -122,19 +135,43 @@ function showDraft(cell, text, status) {
   if (!cell.busy) cell.showStatus(status);
 }
 
+function showChanges() {
+  labelOutdated(cells, page.cells);
+  for (const exercise of exercises.values()) exercise.update();
+}
+
+// Runs a cell, and shows as much of its output as fits. A panel beside the page needs no scrolling.
+function runInView(index) {
+  const { host, toolbar, busy } = cells[index];
+  const exercise = exercises.get(index);
+  for (const other of exercises.values()) if (other !== exercise) other.panel?.deactivate();
+  if (busy) exercise?.panel?.open();
+  if (!busy || exercise?.hasChanged) enqueue(index);
+  reveal(host, { first: toolbar, isReady: () => !exercise || exercise.panel?.isBeside === false });
+}
+
+// Returns the cells that show the status of a run. An answer shows that of its check.
+function involved(index) {
+  return exercises.has(index) ? [exercises.get(index).answer, cells[index]] : [cells[index]];
+}
+
+function showStatus(index, text) {
+  for (const cell of involved(index)) cell.showStatus(text);
+}
+
 // Cells run one at a time, in the order of the clicks. Stop also cancels the cells that are waiting.
 function enqueue(index) {
   const cell = cells[index];
   const ticket = {};
-  Object.assign(cell, { busy: true, ticket, actions: [] });
-  cell.showStatus("Waiting for another cell…");
+  for (const each of involved(index)) Object.assign(each, { busy: true, ticket, actions: [] });
+  showStatus(index, "Waiting for another cell…");
   queue = queue.then(async () => {
     if (cell.ticket !== ticket) return;
     const status = await run(index).catch((error) => `The cell could not be run: ${error.message}`);
-    labelOutdated(cells, page.cells);
+    showChanges();
     if (cell.ticket !== ticket) return;
-    cell.busy = false;
-    cell.showStatus(status);
+    for (const each of involved(index)) each.busy = false;
+    showStatus(index, status);
   });
 }
 
@@ -149,23 +186,28 @@ function stop() {
 // Runs a cell, and returns its status line.
 async function run(target) {
   const cell = cells[target];
-  cell.toolbar.after(progress);
-  cell.showStatus("Starting…");
+  const exercise = exercises.get(target);
+  showStatus(target, "Starting…");
+  await exercise?.begin();
+  if (!cell.busy) return ""; // It was stopped while the panel's script was downloading.
+  (exercise?.panel.head ?? cell.toolbar).after(progress);
   let hadFocus = false;
   let sources;
   const result = await runner.run(target, predictions(), (index) => {
     const current = cells[index];
     sources ??= cells.map(({ source }) => source);
-    cell.showStatus(index === target ? "Running…" : `Running ${current.label.toLowerCase()}, which this cell needs…`);
+    const isOwn = involved(target).includes(current);
+    showStatus(target, isOwn ? "Running…" : `Running ${current.label.toLowerCase()}, which this cell needs…`);
     // An earlier cell keeps its recorded output unless the user has changed it or run it before.
-    if (index !== target && !current.edited && current.output?.hidden !== false) return undefined;
-    if (index !== target) current.showStatus(`Run because ${cell.label.toLowerCase()} needs it.`);
+    if (!isOwn && !current.edited && current.output?.hidden !== false) return undefined;
+    if (!isOwn) current.showStatus(`Run because ${cell.label.toLowerCase()} needs it.`);
     hadFocus = Boolean(current.recording?.contains(document.activeElement));
     current.ranWith = sources;
     const output = current.replaceOutput();
     labelOutdated(cells, page.cells);
     return output;
   });
+  if (result.stopped && exercise) cell.output.replaceChildren(); // Its card would still say that the check is running.
   if (result.stopped) return "Python has stopped. It will restart on the next run.";
   if (result.ok) {
     const frames = cell.output.querySelectorAll(".ds101-frame");
@@ -178,7 +220,10 @@ async function run(target) {
     return "Finished.";
   }
   if (result.failed === target) return "The cell raised an error.";
-  return `Not run, because ${cells[result.failed].label.toLowerCase()} above raised an error: ${result.error}`;
+  const failed = cells[result.failed];
+  exercise?.showError(failed);
+  if (exercise) return `Nothing was checked, because ${failed.label.toLowerCase()} raised an error: ${result.error}`;
+  return `Not run, because ${failed.label.toLowerCase()} above raised an error: ${result.error}`;
 }
 
 // Returns the answers that the user gave in recorded outputs, which Python has not seen.

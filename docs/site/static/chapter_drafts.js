@@ -1,6 +1,6 @@
 // Finds the draft of a chapter's cell. A key ends with the cell's ID, which changes with its code but not its position.
 
-const EXERCISE_MARKER = "# your turn";
+import { EXERCISE_MARKER } from "./chapter_exercise.js";
 
 const definitions = (code) => [...code.matchAll(/^(?:class|def) +(\w+)/gm)].map(([, name]) => name);
 

@@ -6,6 +6,7 @@ const pythonValue = (value) => `__import__("json").loads(${JSON.stringify(JSON.s
 export class ChapterRunner {
   #python;
   #runs = new Map(); // For each cell whose definitions are current: its source, its names, and when it ran.
+  #bound = new Map(); // For each cell that has run, even with an error: the names that it may have defined.
   #clock = 0;
   #stopped = false;
 
@@ -36,9 +37,11 @@ export class ChapterRunner {
       );
       for (const { index, needs, binds } of plan) {
         if (index !== target && this.#isCurrent(index, sources[index], needs)) continue;
+        const changed = [...binds, ...(await this.#forget(index, plan))];
+        this.#bound.set(index, binds);
         // Even a cell that fails may have replaced some names.
         for (const [other, run] of this.#runs)
-          if (other === index || run.binds.some((name) => binds.includes(name))) this.#runs.delete(other);
+          if (other === index || run.binds.some((name) => changed.includes(name))) this.#runs.delete(other);
         const result = await this.#python.run(sources[index], { name: cells[index].label, output: onStart(index) });
         if (result.stopped || result.failed) return { stopped: true };
         if (!result.ok) return { failed: index, error: result.error };
@@ -56,6 +59,14 @@ export class ChapterRunner {
     this.#python?.stop();
   }
 
+  // Deletes and returns the names from a cell's previous run. Otherwise, a check would find a class that was renamed.
+  async #forget(index, plan) {
+    const kept = plan.filter((step) => step.index < index).flatMap((step) => step.binds);
+    const names = (this.#bound.get(index) ?? []).filter((name) => !kept.includes(name));
+    if (names.length) await this.#evaluate(`[globals().pop(name, None) is None for name in ${pythonValue(names)}]`);
+    return names;
+  }
+
   #isCurrent(index, source, needs) {
     const run = this.#runs.get(index);
     return run?.source === source && needs.every((need) => this.#runs.get(need)?.time < run.time);
@@ -70,6 +81,7 @@ export class ChapterRunner {
     // The worker may have been replaced since the last run, after Stop or a crash, so the flag is kept in Python.
     if (await this.#evaluate('"__chapter__" in globals()')) return;
     this.#runs.clear();
+    this.#bound.clear();
     for (const [name, text] of Object.entries(this.files)) {
       const path = `__import__("pathlib").Path(${pythonValue(name)})`;
       await this.#evaluate(`[${path}.parent.mkdir(exist_ok=True), ${path}.write_text(${pythonValue(text)}, "utf-8")]`);

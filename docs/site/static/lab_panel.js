@@ -1,8 +1,8 @@
-// Shows the result of a lab's check: beside the page in a wide window, and below the check in a narrow one.
+// Shows the result of a lab's or a chapter's check: beside the page in a wide window, and below the check in a narrow one.
 
 import { button, element } from "./cell.js";
 
-const WIDE = matchMedia("screen and (min-width: 70em)"); // lab.css has the same condition.
+const WIDE = matchMedia("screen and (min-width: 70em)"); // panel.css has the same condition.
 const MAX_LINKS = 6;
 
 // Each check has a panel. It never moves in the document, because that would reload its frames.
@@ -80,7 +80,7 @@ export class Panel {
 
   reset() {
     this.clear();
-    this.#deactivate();
+    this.deactivate();
     this.element.hidden = this.showButton.hidden = true;
   }
 
@@ -102,11 +102,11 @@ export class Panel {
   }
 
   #close() {
-    this.#deactivate();
+    this.deactivate();
     this.showButton.focus({ preventScroll: true });
   }
 
-  #deactivate() {
+  deactivate() {
     if (Panel.active !== this) return;
     Panel.active = undefined;
     Panel.summary.textContent = "";

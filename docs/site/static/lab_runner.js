@@ -1,32 +1,9 @@
 // Runs the cells of a lab page. Every run starts from a fresh namespace, so its result depends only on the current code.
 
-const PREREQUISITES = ["fixed", "setup", "task"];
-const HEADER_HEIGHT = 64; // In pixels.
-const MARGIN = 8;
-const WAITING = "The new check starts when the current run finishes, or when you stop it.";
-const INPUT_EVENTS = ["wheel", "keydown", "pointerdown", "blur"]; // A click in an output's frame causes only a blur.
+import { reveal } from "./reveal.js";
 
-// Keeps a growing output in view until the visitor does anything else. If it does not fit, its top is shown.
-function reveal(output) {
-  const listeners = new AbortController();
-  let position = scrollY;
-  const observer = new ResizeObserver(() => {
-    if (!output.querySelector(".ds101-frame")) return;
-    const { top, bottom } = output.getBoundingClientRect(),
-      overflow = bottom - document.querySelector(".lab-bar").getBoundingClientRect().top + MARGIN;
-    scrollBy({ top: Math.min(top - HEADER_HEIGHT, Math.max(0, overflow)), behavior: "instant" });
-    position = scrollY;
-  });
-  const stop = () => {
-    observer.disconnect();
-    listeners.abort();
-  };
-  const options = { capture: true, passive: true, signal: listeners.signal };
-  for (const type of INPUT_EVENTS) addEventListener(type, stop, { ...options, capture: type !== "blur" });
-  // The page gets no wheel events from a frame.
-  addEventListener("scroll", () => output.matches(":hover") && scrollY !== position && stop(), options);
-  observer.observe(output);
-}
+const PREREQUISITES = ["fixed", "setup", "task"];
+const WAITING = "The new check starts when the current run finishes, or when you stop it.";
 
 export class Runner {
   #cells;
@@ -62,7 +39,10 @@ export class Runner {
     const { panel, view } = target;
     panel?.open();
     (panel?.head ?? view.toolbar).after(this.#progress);
-    if (shouldScroll && !panel?.isBeside && /^check\(/m.test(target.text)) reveal(view.output);
+    if (shouldScroll && !panel?.isBeside && /^check\(/m.test(target.text)) {
+      const isReady = () => view.output.querySelector(".ds101-frame");
+      reveal(view.output, { bar: document.querySelector(".lab-bar"), isReady });
+    }
     try {
       target.view.showStatus("Starting Python…");
       const { Python } = await import("./python/client.js");

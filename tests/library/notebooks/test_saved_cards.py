@@ -10,11 +10,15 @@ from ds101.labs.reports.results import POINTS_KEY
 from ds101.notebooks.saved import make_static
 
 
-@pytest.mark.parametrize(("metadata", "keeps_html"), [({"nbgrader": {}}, False), ({}, True)], ids=["lab", "chapter"])
-def test_only_a_lab_saves_its_cards_as_text(metadata, keeps_html):
+@pytest.mark.parametrize(
+    ("source", "metadata", "keeps_html"),
+    [("", {"nbgrader": {}}, False), ("# Check it.\ncheck_exercise(MyShop, check)", {}, False), ("", {}, True)],
+    ids=["lab", "exercise", "illustration"],
+)
+def test_only_labs_and_exercises_save_their_cards_as_text(source, metadata, keeps_html):
     pages = [card_html(Card("Task 1", Status.WORKS, "", "", "")), footer_html(Footer("1 point")), "<p>a table</p>"]
     outputs = [v4.new_output("display_data", {"text/html": page, "text/plain": "text"}) for page in pages]
-    notebook = v4.new_notebook(cells=[v4.new_code_cell(outputs=outputs), v4.new_code_cell(metadata=metadata)])
+    notebook = v4.new_notebook(cells=[v4.new_code_cell(source, outputs=outputs), v4.new_code_cell(metadata=metadata)])
     make_static(notebook)
     saved = [output.data for output in notebook.cells[0].outputs]
     assert ["text/html" in data for data in saved] == [keeps_html, keeps_html, True]

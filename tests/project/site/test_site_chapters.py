@@ -5,7 +5,7 @@ These tests find cells by their kind, so that they do not depend on a chapter's 
 
 import pytest
 from playwright.sync_api import Page, expect
-from site_cells import button, edit, run
+from site_cells import button, card, edit, run
 
 pytestmark = pytest.mark.browser
 
@@ -90,7 +90,7 @@ def test_cells_can_be_run_edited_stopped_and_restored(page, site_url):
     button(exercise, "Restore original").click()
     button(check, "Restore original").click()
     assert run(check) == "Finished."
-    expect(check.locator(".ds101-output")).to_contain_text("Not solved")
+    expect(card(check)).to_contain_text("Not yet")
 
     edit(exercise, "while True: pass")
     button(exercise, "Run").click()

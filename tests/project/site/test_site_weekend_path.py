@@ -7,7 +7,7 @@ import pytest
 from exercise_answers import MARKER, solved
 from paths import ROOT
 from playwright.sync_api import Locator, Page, expect
-from site_cells import choose, edit, run
+from site_cells import card, choose, edit, run
 
 from ds101.course_map import course_map, weekend_path
 
@@ -24,29 +24,25 @@ def take_chapter(page: Page, url: str) -> None:
     page.on("pageerror", lambda error: errors.append(error))
     page.emulate_media(reduced_motion="reduce")
     page.goto(url)
-    assert not re.search(r"Not solved|Not yet|Solved", "\n".join(page.locator(".cell_output").all_text_contents()))
+    assert not re.search(r"Not yet|Solved", "\n".join(page.locator(".cell_output").all_text_contents()))
     entries = json.loads(page.locator("#ds101-chapter").text_content())["cells"]
-    assert any(entry["check"] for entry in entries)
+    assert any("check_exercise(" in entry["source"] for entry in entries)
     for entry, cell in zip(entries, page.locator("div.cell").all(), strict=True):
         if entry["question"]:
             choose(cell.get_by_role("radio").first)
+        elif "check_exercise(" in entry["source"]:  # Its answer has already run it.
+            expect(card(cell).locator(".ds101-card-subject")).to_have_text("Solved")
         elif entry["runnable"]:
             if MARKER in entry["source"]:
                 edit(cell, solved(entry["source"], cell.locator(ANSWER).first.text_content()))
             assert run(cell) == "Finished.", cell.inner_text()
             if cell.locator(".ds101-problem").count():
                 practice(cell)
-        if entry["check"]:
-            expect(verdict(cell)).to_contain_text(re.compile(r"\bSolved\b"), use_inner_text=True)
+            if entry["check"]:
+                expect(cell.locator(".ds101-output")).to_contain_text(re.compile(r"\bSolved\b"))
     assert "You made no prediction" not in page.locator("article").inner_text()
     assert page.locator(".ds101-outdated, .ds101-unfold").count() == 0
     assert errors == []
-
-
-def verdict(cell: Locator) -> Locator:
-    """Return what a check printed, or its HTML report if it printed nothing."""
-    output = cell.locator(".ds101-output")
-    return output if output.inner_text().strip() else output.frame_locator(".ds101-frame").locator("body")
 
 
 def practice(cell: Locator) -> None:
