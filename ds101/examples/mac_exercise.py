@@ -17,7 +17,7 @@ TO_BOB, TO_EVE = "10 euros to Bob", "99 euros to Eve"
 
 
 class _Case(NamedTuple):
-    """An order, with the answer that it deserves and the sentence that says where it came from."""
+    """An order, with the answer that it deserves and the story of where it came from."""
 
     order: Message
     is_genuine: bool
@@ -54,7 +54,7 @@ def accepts_only_valid_tags(
 
 def _send_orders(cases: Sequence[_Case], answer: Callable[[bool], Message], world: Simulation) -> CheckResult:
     for order, is_genuine, story in cases:
-        # Every order passes through Mallory's program, so the sender's name reveals nothing.
+        # All orders pass through Mallory's program, so the sender's name reveals nothing.
         (call,) = world.run({"mallory": [Call("bank", order)]})
         expected = answer(is_genuine)
         if call.outcome != "ok":
@@ -64,4 +64,4 @@ def _send_orders(cases: Sequence[_Case], answer: Callable[[bool], Message], worl
             return broken(f"{story} The bank {did} the order, but it should have {should} it.", about=call)
         if call.reply != expected:
             return broken(f"{story} The bank replied `{call.reply}` instead of `{expected}`.", about=call)
-    return holds("The bank accepted Ada's orders, and rejected every order that Mallory had altered or forged.")
+    return holds("The bank accepted Ada's orders, and rejected all those that Mallory had altered or forged.")

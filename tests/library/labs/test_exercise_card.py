@@ -270,7 +270,7 @@ def test_an_error_at_the_start_has_a_picture_and_a_marked_line(cell, check, answ
 
 @both_checks
 @pytest.mark.parametrize("answer", [Cell, ping_both, None, 7], ids=["class", "function", "None", "number"])
-def test_an_answer_that_is_not_a_node_class_is_told_so(cell, check, answer):
+def test_an_answer_that_is_not_a_node_class_gets_a_card(cell, check, answer):
     text = cell.check(answer, check)
     assert label_of(text) == "Not yet"
     assert "is not a node class" in unwrapped(text)
