@@ -37,14 +37,18 @@ def draw_load(load: Load, title: str) -> Picture:
     duration = load.step * len(load.waiting)
     width = NARROW_WIDTH if is_narrow() else WIDTH
     plot_width = width - LEFT - LEGEND_WIDTH
-    canvas, right, top = SvgCanvas(), LEFT + plot_width, 82.0
+    canvas, right, top = SvgCanvas(), LEFT + plot_width, 40.0 if is_narrow() else 82.0
     start, end = (LEFT + plot_width * time / duration for time in load.pause)
     pitch = plot_width / len(load.waiting)
     sent = [("first attempts", BLUE, load.first_attempts), ("retries", RED, load.retries)]
     panels = [
         ("Requests sent per second", 140, sent),
-        ("Requests waiting at the server", 90, [("queue", PURPLE, load.waiting)]),
-        ("Replies per second that beat the timeout", 60, [("useful work", GREEN, load.timely_replies)]),
+        ("Requests waiting at the server", 40 if is_narrow() else 90, [("queue", PURPLE, load.waiting)]),
+        (
+            "Replies per second that beat the timeout",
+            40 if is_narrow() else 60,
+            [("useful work", GREEN, load.timely_replies)],
+        ),
     ]
     lines = []
     y: float
@@ -128,5 +132,6 @@ def _arrow(canvas: SvgCanvas, tail: complex, tip: complex, color: str) -> None:
 
 def _picture(canvas: SvgCanvas, height: float, title: str, lines: Sequence[str], width: int = WIDTH) -> Picture:
     canvas.add("ground", rectangle(0.5, 0.5, width - 1, height - 1, "d-card", 8))
-    canvas.add("labels", text(16, 28, title, "d-title"))
+    if width == WIDTH:  # On a card, the headline takes the place of the title.
+        canvas.add("labels", text(16, 28, title, "d-title"))
     return Picture(document(canvas, width, height, title, " ".join(lines), stylesheet(True) + STYLE), tuple(lines))

@@ -99,8 +99,8 @@ def test_a_filter_only_selects_lanes():
 
 def test_the_sketch_and_the_animation_use_the_same_order():
     requests = [event.id for event in CAP if event.kind == "deliver"]
-    texts = ET.fromstring(sketch(CAP, about=requests).svg).findall(".//{*}text")
-    places = {"".join(text.itertext()): float(text.get("x")) for text in texts}
+    labels = ET.fromstring(sketch(CAP, about=requests).svg).findall(".//{*}text")
+    places = {"".join(text.itertext()): float(text.get("x")) for text in labels}
     assert sorted(CAP.nodes, key=places.get) == ["ada", "n1", "n2", "cem"]
     assert tape(CAP, ())["lanes"]["order"] == ["ada", "n1", "n2", "cem"]
 
@@ -122,7 +122,7 @@ def random_phase(chance, nodes, clients):
 
 
 @pytest.mark.parametrize("seed", range(25))
-def test_a_message_crosses_a_wall_only_if_it_does_in_every_order(seed):
+def test_a_message_crosses_a_wall_only_if_no_order_avoids_that(seed):
     chance = random.Random(seed)
     nodes = ["n1", "n2", "n3", "n4"][: chance.randint(3, 4)]
     clients = ["ada", "bob"][: 5 - len(nodes)]
