@@ -9,8 +9,6 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
-from msgspec.structs import replace
-
 from ds101.course_map import Stop, Unit
 
 OPTIONAL_PREFIX = "Optional: "
@@ -51,26 +49,6 @@ def bounds(cells: Sequence[Cell], stop: Stop) -> tuple[Position, Position]:
     start = next((heading.position for heading in outline if heading.title == stop.start != ""), Position(0))
     ends = (heading.position for heading in outline if heading.title == stop.before != "")
     return start, next((end for end in ends if end > start), Position(len(cells)))
-
-
-def is_note(cell: Mapping[str, Any]) -> bool:
-    """Return whether a cell is the generated end of a stop."""
-    return NOTE_TAG in cell.get("metadata", {}).get("tags", ())
-
-
-def stops_in(cells: Sequence[Cell], unit: Unit) -> list[Stop]:
-    """Return a chapter's stops, each of which ends at its note in this copy.
-
-    A copy from an earlier release may have its sections in another order, so the map's heading can be the wrong end.
-    """
-    notes = [index for index, cell in enumerate(cells) if is_note(cell)]
-    if len(notes) != len(unit.afternoon):
-        return list(unit.afternoon)
-    stops = []
-    for stop, note in zip(unit.afternoon, notes, strict=True):
-        later = [heading.title for heading in headings(cells[note:])]
-        stops.append(replace(stop, before=later[0]) if stop.before and later else stop)
-    return stops
 
 
 def required_code(cells: Sequence[Cell], unit: Unit | None, stop: Stop | None = None) -> list[Cell]:

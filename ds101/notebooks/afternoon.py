@@ -7,16 +7,22 @@ import re
 import sys
 from collections.abc import Mapping
 from functools import cache
+from typing import Any
 
 from nbformat import NotebookNode
 from nbformat.v4 import new_markdown_cell
 
 from ds101.course_map import FILE, Stop, Unit, afternoon_path, weekend_path
-from ds101.sections import NOTE_TAG, Position, bounds, headings, is_note
+from ds101.sections import NOTE_TAG, Position, bounds, headings
 
 HEADER_NOTE = re.compile(r"\n\n> On the \*\*afternoon path\*\*, read .*")
 # A break introduces the sections that follow it, so it is not part of a stop that ends there.
 CLOSING_BREAK = re.compile(r"^> \*\*This is a good place for a break\..*\s*\Z", re.M)
+
+
+def is_note(cell: Mapping[str, Any]) -> bool:
+    """Return whether a cell is the generated end of a stop."""
+    return NOTE_TAG in cell.get("metadata", {}).get("tags", ())
 
 
 def with_notes(cells: list[NotebookNode], unit: Unit, units: Mapping[str, Unit]) -> list[NotebookNode]:

@@ -15,8 +15,9 @@ from autograder.grading.assignments.bundle_navigation import with_navigation
 from autograder.grading.assignments.edited_sources import edited_sources
 from autograder.grading.assignments.selection import Selection
 from ds101.course_map import FILE, afternoon_path, course_map
+from ds101.notebooks.afternoon import is_note
 from ds101.notebooks.convert import as_text, convert
-from ds101.sections import headings, is_note, required_code
+from ds101.sections import headings, required_code
 
 UNITS = course_map(ROOT)
 PATH = afternoon_path(UNITS)

@@ -6,13 +6,12 @@ import random
 
 import pytest
 
-from ds101.sections import NOTE_TAG, headings
+from ds101.sections import headings
 from ds101.student_copy import start
 from ds101.student_copy.home_page import home_page
 from ds101.student_copy.paths import AFTERNOON, FULL, WEEKEND, choose_path, read_journey
 
 TABLE = '[{}]\ntitle = "Title"\ntopic = ""\nminutes = 60\nprerequisites = []\nobjectives = []\nweekend = true\n{}\n'
-NOTE = "> Stop 1 ends here."
 KEYS = {
     "00-first": 'afternoon = [{ before = "Part two", minutes = 20 }]',
     "01-second": 'optional_sections = ["Extra"]',
@@ -23,7 +22,7 @@ KEYS = {
 def save(folder, name, *contents):
     """Write a chapter. A string is a text cell, 1 is a code cell that has been run, and 0 is one that has not."""
     cells = [
-        {"cell_type": "markdown", "source": content, "metadata": {"tags": [NOTE_TAG] * (content == NOTE)}}
+        {"cell_type": "markdown", "source": content}
         if isinstance(content, str)
         else {"cell_type": "code", "source": "pass", "execution_count": content or None}
         for content in contents
@@ -60,14 +59,6 @@ def test_a_new_student_takes_the_afternoon_path_and_then_what_it_skipped(folder,
     choose_path(folder, "course", WEEKEND)
     upcoming = read_journey(folder, "course").upcoming
     assert (upcoming.name, upcoming.detail) == ("00", "1 of 2 cells")
-
-
-def test_a_stop_ends_at_its_note_in_a_copy_whose_sections_have_since_moved(folder):
-    save(folder, "00-first", 1, "## Part two", 0, NOTE, "## Part three", 0)
-    stop = read_journey(folder, "course").paths[AFTERNOON][0]
-    assert (stop.detail, stop.stop.extent) == ("1 of 2 cells", 'up to "Part three"')
-    save(folder, "00-first", 0, "## Part two", *[1] * 9, NOTE, "## Part three", 0)
-    assert done(folder, AFTERNOON) == ["00"]
 
 
 def test_after_the_last_stop_a_longer_path_starts_over_even_if_an_earlier_stop_is_open(folder):

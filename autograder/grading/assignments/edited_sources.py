@@ -70,9 +70,9 @@ def with_all_lab_sources(tree: Path, root: Path) -> Iterator[None]:
 
 
 def _difference(source: Source, *, has_own_map: bool) -> str:
+    from ds101.notebooks.afternoon import is_note
     from ds101.notebooks.convert import convert
     from ds101.notebooks.navigation import without_guidance
-    from ds101.sections import is_note
 
     try:
         expected = [without_guidance(cell.source) for cell in convert(source.text).cells if not is_note(cell)]
