@@ -23,7 +23,6 @@ from sphinx.cmd.build import main as sphinx
 import ds101
 from autograder.grading.assignments.release import bundle, leaks
 from ds101.course_map import GLOSSARY_PAGE, course_map
-from ds101.notebooks.navigation import HOW_TO_RUN
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
@@ -80,7 +79,6 @@ def gather(folder: Path) -> None:
 
 def _prepare(name: str, notebook: bytes) -> bytes:
     """Adapt a notebook to the site, where its cells can be edited and run."""
-    notebook = notebook.replace(HOW_TO_RUN.strip().encode(), b"")
     return (lab_pages if name.startswith("labs/") else chapter_pages).prepare(name, notebook)
 
 
