@@ -1,4 +1,4 @@
-// Saves a notebook for a check, unless the student has turned autosave off or the file has changed on disk.
+// Saves a notebook for a check or the home page, unless the student has turned autosave off or the file has changed on disk.
 
 import { Notification } from "@jupyterlab/apputils";
 import type { DocumentRegistry } from "@jupyterlab/docregistry";
@@ -6,9 +6,10 @@ import type { Contents } from "@jupyterlab/services";
 import type { ISettingRegistry } from "@jupyterlab/settingregistry";
 
 const DOCUMENT_SETTINGS = "@jupyterlab/docmanager-extension:plugin";
-const NOT_SAVED =
-  "The check did not save this notebook, because its file has changed on disk. Save it to choose a version.";
+const NOT_SAVED = "was not saved, because its file has changed on disk. Save it to choose a version.";
 const NOTIFICATION_MS = 10_000;
+
+const savers = new WeakMap<DocumentRegistry.Context, Saver>();
 
 export class Saver {
   private readonly write: () => Promise<void>;
@@ -16,7 +17,14 @@ export class Saver {
   private isDue = false;
   private notification = "";
 
-  constructor(
+  /** Returns a notebook's only saver. Two of them would take each other's saves for changes on disk. */
+  static of(context: DocumentRegistry.Context, contents: Contents.IManager, settings: ISettingRegistry): Saver {
+    const saver = savers.get(context) ?? new Saver(context, contents, settings);
+    savers.set(context, saver);
+    return saver;
+  }
+
+  private constructor(
     private readonly context: DocumentRegistry.Context,
     private readonly contents: Contents.IManager,
     private readonly settings: ISettingRegistry,
@@ -26,10 +34,11 @@ export class Saver {
     context.save = () => this.enqueue(this.write);
   }
 
-  save(): void {
-    if (this.isDue) return;
+  /** Returns a promise that is fulfilled after the attempt, even if that has failed. */
+  save(): Promise<unknown> {
+    if (!this.isDue) this.enqueue(() => this.saveIfSafe()).catch(console.warn);
     this.isDue = true;
-    this.enqueue(() => this.saveIfSafe()).catch(console.warn);
+    return this.queue;
   }
 
   private enqueue(action: () => Promise<void>): Promise<void> {
@@ -46,8 +55,9 @@ export class Saver {
     if (!context.contentsModel?.writable || context.model.collaborative) return;
     if (await this.hasChangedOnDisk()) {
       // JupyterLab would open a dialog, in which the student's next Enter chooses Overwrite.
+      const { name } = context.contentsModel;
       if (this.notification) Notification.dismiss(this.notification);
-      this.notification = Notification.warning(NOT_SAVED, { autoClose: NOTIFICATION_MS });
+      this.notification = Notification.warning(`${name} ${NOT_SAVED}`, { autoClose: NOTIFICATION_MS });
       return;
     }
     // Older versions of JupyterLab regard an edit as saved if it happens during a save.

@@ -1,7 +1,5 @@
 """End-to-end tests of a student's first session: `make start`, the home page, chapter 00 and the first lab."""
 
-import re
-
 import nbformat
 import pytest
 from jupyterlab_session import all_have_run, choose, saved
@@ -16,27 +14,33 @@ pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix
 
 def test_the_home_page_leads_to_chapter_00_which_runs_from_top_to_bottom(address, page, clone):
     notebook = clone / "my-chapters/00-start-here.ipynb"
+    original_cells = nbformat.read(notebook, as_version=4).cells
+    assert not any(cell.get("outputs") for cell in original_cells), "saved outputs would reveal the answers"
+    page.set_viewport_size({"width": 1366, "height": 768})
+    loads = []
+    page.on("load", lambda _: loads.append(page.url))
     page.goto(address)
     page.get_by_role("link", name="Start with Chapter 00").click()
     expect(page.get_by_role("menuitem", name="Nbgrader")).to_have_count(0)
-    page.get_by_role("heading", name="Start here").wait_for()
-    original_cells = nbformat.read(notebook, as_version=4).cells
-    assert not any(cell.get("outputs") for cell in original_cells), "saved outputs would reveal the answers"
-    page.get_by_text("| Idle").wait_for()  # JupyterLab skips cells until it has a kernel.
+    expect(page.locator("#filebrowser")).to_be_hidden()
+    page.locator(".jp-CodeCell.jp-mod-active:focus").wait_for()
+    expect(page.get_by_role("heading", name="Start here")).to_be_in_viewport()
+    page.keyboard.press("Shift+Enter")
+    expect(page.locator(".jp-OutputArea svg").first).to_be_in_viewport(timeout=LONG_TIMEOUT * 1000)
 
+    page.get_by_role("tab", name="Home.md").click()
+    page.get_by_role("link", name="Continue with Chapter 00").click()  # The student has saved nothing.
     choose(page, "Run", "runmenu:run-all")
     cells = saved(page, notebook, all_have_run)
     shown = [output.get("data", {}) for cell in cells for output in cell.outputs]
     assert any("<svg" in data.get("text/html", "") for data in shown), "the trace should be displayed as a diagram"
     answer_the_quiz_by_keyboard(page)
-    home = page.request.get(re.sub(r"/lab[^?]*", "/api/contents/Home.md", address)).json()
-    assert "Continue with Chapter 00" in home["content"], "the exercise is still unsolved"
 
-    # This comes last, because JupyterLab restores its tabs after a reload and only then activates the home page.
-    page.on("dialog", lambda dialog: dialog.accept())
     page.get_by_role("tab", name="Home.md").click()
     page.get_by_role("link", name="Switch to the weekend path").click()
-    page.get_by_text("Switch to the afternoon path").wait_for(state="attached")
+    page.get_by_role("link", name="Switch to the afternoon path").wait_for()
+    expect(page.get_by_role("link", name="Continue with Chapter 00"), "the exercise is still unsolved").to_be_visible()
+    assert len(loads) == 1, "the home page should never reload JupyterLab"
 
 
 @pytest.mark.soak
