@@ -1,4 +1,4 @@
-"""The workbench finds the tasks and the untouched answers of every lab from the notebook alone."""
+"""The workbench finds the tasks and the untouched answers of every lab and chapter from the notebook alone."""
 
 import hashlib
 import json
@@ -55,5 +55,18 @@ def test_an_answer_is_untouched_until_it_is_edited(ask, edit):
     assert {unedited for tasks in ask(notebooks=labs) for task in tasks for unedited in task["unedited"]} == {not edit}
 
 
-def test_a_chapter_has_no_tasks(ask):
-    assert not any(ask(notebooks=notebooks("course/*.ipynb")))
+@pytest.mark.parametrize(("old", "new"), [("", ""), ("# your turn", "#"), ("\nclass ", "\nclas ")])
+def test_every_exercise_is_found_even_without_its_marker_or_with_a_syntax_error(ask, old, new):
+    chapters = notebooks("course/0*.ipynb") + notebooks("course/1[0-5]*.ipynb")
+    counts = []
+    for chapter in chapters:
+        answers = [cell for cell in chapter["cells"] if cell["cell_type"] == "code" and "# your turn" in cell["source"]]
+        counts.append(len(answers))
+        for cell in answers:
+            cell["source"] = f"\n{cell['source']}".replace(old, new) if old else cell["source"]
+    for count, exercises in zip(counts, ask(notebooks=chapters), strict=True):
+        assert [exercise["unedited"] for exercise in exercises] == [[not old]] * count
+
+
+def test_the_exercise_on_real_servers_is_left_to_the_reader(ask):
+    assert ask(notebooks=notebooks("course/16*.ipynb")) == [[]]

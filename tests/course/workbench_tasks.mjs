@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { isUnedited } from "../../workbench/src/cells";
 import { md5, sha256 } from "../../workbench/src/digests";
-import { isLab, tasksIn } from "../../workbench/src/tasks";
+import { exercisesIn, isChapter, isLab, tasksIn } from "../../workbench/src/tasks";
 
 function widgetOf({ id, cell_type, source, metadata }) {
   return {
@@ -13,7 +13,7 @@ function widgetOf({ id, cell_type, source, metadata }) {
 
 function tasksOf(file) {
   const notebook = { ...widgetOf(file), widgets: file.cells.map(widgetOf) };
-  const tasks = isLab(notebook) ? tasksIn(notebook) : [];
+  const tasks = isChapter(notebook) ? exercisesIn(notebook) : isLab(notebook) ? tasksIn(notebook) : [];
   return tasks.map(({ title, hints, answers }) => ({ title, hints, unedited: answers.map(isUnedited) }));
 }
 

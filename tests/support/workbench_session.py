@@ -1,4 +1,4 @@
-"""A lab that is open in JupyterLab with the workbench, on a small laptop."""
+"""A lab or chapter that is open in JupyterLab with the workbench, on a small laptop."""
 
 import re
 from pathlib import Path
@@ -13,7 +13,7 @@ class OpenLab:
     """The visible notebook and its Check panel. Cells are identified by a part of their saved text."""
 
     def __init__(self, page: Page, address: str, clone: Path, name: str, route: str = "lab/tree") -> None:
-        (self.file,) = clone.glob(f"labs/{name}*/*.ipynb")
+        (self.file,) = clone.glob(f"labs/{name}*/*.ipynb" if name.startswith("lab") else f"my-chapters/{name}*.ipynb")
         self.page = page
         self.url = re.sub(r"/lab[^?]*", f"/{route}/{self.file.relative_to(clone)}", address)
         # Since JupyterLab 4.7, a background tab keeps its size, so Playwright considers it visible.

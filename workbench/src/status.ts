@@ -14,7 +14,7 @@ export interface Status {
 }
 
 const WAITING = "Waiting for the kernel, which is starting or running another cell…";
-const BY_HAND = "This run may have used old definitions. Press Shift+Enter to check your answer as grading will.";
+const BY_HAND = "This run may have used old definitions. Press Shift+Enter to check your answer";
 const STOPPED = "The check was stopped. Press Shift+Enter to check again.";
 
 export function statusOf(run: Run | null, code: string): Status {
@@ -52,7 +52,8 @@ function verdictOf({ task, output, isByHand }: Run, card?: Result, error?: Resul
   if (error) return { state: "error", message: "The check ended early.", result: card ?? error };
   const hasPassed = card ? card.isComplete : !callsCheck(output) && output.model.executionCount !== null;
   if (!hasPassed || task.isReplay) return { state: "result", message: "", result: card };
-  if (isByHand) return { state: "result", message: BY_HAND, result: card };
+  if (isByHand)
+    return { state: "result", message: BY_HAND + (task.isExercise ? "." : " as grading will."), result: card };
   const advice = task.next ? "Press Shift+Enter to continue." : "It was the last one.";
   return { state: "complete", message: `✓ This check passed. ${advice}`, result: card };
 }

@@ -12,7 +12,7 @@ import importlib
 import json
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
@@ -23,6 +23,7 @@ from IPython.display import JSON
 
 from ds101.introspection.cell_syntax import RUN_FILE
 from ds101.labs.checking.old_code import CODE_IS_CURRENT
+from ds101.labs.workbench.chapters import ChapterSelection
 from ds101.labs.workbench.selection import Selection
 
 MARKER = "ds101_check"
@@ -31,16 +32,20 @@ EARLIER_OUTPUT = re.compile(r"_+\d*")
 
 
 def plan(request: str) -> JSON:
-    """Begin a check with an empty namespace, and return the cells to run and a note for the student.
+    """Begin a check with a new namespace, and return the cells to run and a note for the student.
 
     Args:
-        request: A JSON object with the arguments of `Selection`.
+        request: A JSON object with the arguments of `Selection`, and `isChapter`.
     """
     arguments = json.loads(request)
-    selection = Selection(**arguments)
+    shell: Any = get_ipython()
+    is_chapter = arguments.pop("isChapter", False)
+    selection = ChapterSelection(**arguments, known=shell.user_ns) if is_chapter else Selection(**arguments)
     steps = selection.steps
-    _forget_own_modules()
-    _namespace_of(get_ipython()).reset({arguments["cells"][index]["id"]: nodes for index, nodes in steps.items()})
+    if arguments.get("answers") or not is_chapter:  # An ordinary cell keeps the modules that it has.
+        _forget_own_modules()
+    kept = selection.kept if isinstance(selection, ChapterSelection) else ()
+    _namespace_of(shell).reset({arguments["cells"][index]["id"]: nodes for index, nodes in steps.items()}, kept)
     reply: dict[str, Any] = {"steps": [{"cell": index, "isWhole": nodes is None} for index, nodes in steps.items()]}
     if note := selection.note:
         text = note.problem.value.format(note.name)
@@ -74,14 +79,15 @@ class _CheckNamespace:
         self._run_statements = shell.run_ast_nodes
         shell.run_ast_nodes = self._run_cell
 
-    def reset(self, steps: dict[str, list[ast.stmt] | None]) -> None:
-        """Keep only IPython's own names, and take the statements to run, by the ID of their cell."""
+    def reset(self, steps: dict[str, list[ast.stmt] | None], kept: Collection[str] = ()) -> None:
+        """Keep only IPython's names and those in `kept`, and take the statements to run, by the ID of their cell."""
         shell = self._shell
         self._steps = steps
         self._future_flags = 0
         self._names = {
             name: value for name, value in shell.user_ns_hidden.items() if not EARLIER_OUTPUT.fullmatch(name)
         }
+        self._names |= {name: shell.user_ns[name] for name in kept}
         self._names[RUN_FILE] = lambda file: shell.run_line_magic("run", f'-i "{file}"')
 
     async def _run_cell(self, statements: list[ast.stmt], *arguments: Any, **options: Any) -> Any:

@@ -35,6 +35,9 @@ class Problem(Enum):
         "A later cell replaces `{}`, so this check and grading use the later version. "
         "Delete the definition that you do not want."
     )
+    REPLACED_IN_CHAPTER = (
+        "A later cell replaces `{}`, so this check uses the later version. Delete the definition that you do not want."
+    )
     BELOW = "`{}` is defined only below the check, where grading does not see it. Move it above your answer."
     AFTER_EXPERIMENT = (
         "`{}` is defined after an experiment, so grading sees it only if the experiment succeeds. "
@@ -122,6 +125,9 @@ class Selection:
             if cell.may_run and (has_future or (cell.is_answer and is_expected)):
                 yield cell
 
+    def _may_run(self, cell: Cell) -> bool:
+        return cell.may_run
+
     def _select_cell(self, cell: Cell) -> None:
         if cell not in self._whole_cells:
             self._whole_cells.add(cell)
@@ -130,7 +136,7 @@ class Selection:
 
     def _select(self, position: int, name: str, reader: int) -> None:
         cell, statement = self._cell_at[position], self._statements[position]
-        if cell.may_run or cell is self._check:
+        if self._may_run(cell) or cell is self._check:
             self._select_cell(cell)
         elif not statement.is_experiment:
             self._single_statements[position] = name
