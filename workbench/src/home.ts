@@ -108,6 +108,10 @@ function isHomePage(context: DocumentRegistry.Context): boolean {
 /** Selects the first code cell of a chapter that has not been run, so that one Shift+Enter starts it. */
 async function selectOpening(tab: NotebookPanel): Promise<void> {
   await Promise.all([tab.context.ready, tab.revealed]);
+  // A cell that runs before JupyterLab has asked for a kernel is skipped.
+  const session = tab.sessionContext;
+  if (session.hasNoKernel) await new Promise((resolve) => session.kernelChanged.connect(resolve));
+  if (!tab.isVisible) return;
   const notebook = tab.content;
   const code = notebook.widgets.filter((cell) => cell.model.type === "code");
   const hasRun = code.some((cell) => cell.model.toJSON().execution_count);
