@@ -1,6 +1,6 @@
 """The README's screenshot of the workbench, which `make pictures` takes again in a real JupyterLab.
 
-It shows the practice check in lab00, which gives away no graded solution.
+It shows a wrong first attempt at chapter 01's shop, which gives away no solution.
 """
 
 import os
@@ -18,13 +18,13 @@ from playwright.sync_api import Page, sync_playwright
 
 ROOT = Path(__file__).parents[2]
 PICTURE = ROOT / "course/images/workbench.png"
-LAB = "labs/lab00-break-it/lab00-break-it.ipynb"
+CHAPTER = "my-chapters/01-what-a-distributed-system-is.ipynb"
 ADDRESS = re.compile(r"(http://127\.0\.0\.1:\d+)/lab\S*(\?token=\w+)")
 
 
 @contextmanager
 def jupyterlab(folder: Path) -> Iterator[str]:
-    """Start a copy of the course with the default settings, and yield the lab's address."""
+    """Start a copy of the course with the default settings, and yield the chapter's address."""
     for name in ("course", "labs"):
         shutil.copytree(ROOT / name, folder / name)
     shutil.copy(ROOT / "pyproject.toml", folder)
@@ -38,24 +38,25 @@ def jupyterlab(folder: Path) -> Iterator[str]:
             assert server.stdout is not None
             address = next(filter(None, map(ADDRESS.search, server.stdout)))
             Thread(target=server.stdout.read, daemon=True).start()  # A full pipe would block the server.
-            yield f"{address[1]}/lab/tree/{LAB}{address[2]}"
+            yield f"{address[1]}/lab/tree/{CHAPTER}{address[2]}"
         finally:
             server.terminate()
 
 
-def check_door(page: Page) -> None:
-    """Add the `print` that the lab suggests, and press the key."""
+def check_shop(page: Page) -> None:
+    """Forward the request unchanged, as the exercise's hint expects, and press the key."""
     page.get_by_text("| Idle").wait_for()
-    door = page.locator(".jp-CodeCell", has_text="class Door")
-    door.scroll_into_view_if_needed()
-    door.locator(".cm-line", has_text="def open_room").click()
+    shop = page.locator(".jp-CodeCell", has_text="class MyShop")
+    shop.scroll_into_view_if_needed()
+    shop.locator(".cm-line", has_text="# your turn").click()
     page.keyboard.press("End")
-    page.keyboard.insert_text('\n        print("opening", request.room)')
+    page.keyboard.press("Shift+Home")
+    page.keyboard.insert_text("else:\n            self.send(OWNER[ask.item], ask)")
     page.keyboard.press("Shift+Enter")
-    door.locator(".ds101-line-marked").wait_for()
+    shop.locator(".ds101-line-marked").wait_for()
     page.locator(".ds101-bench").get_by_role("button", name="Check", exact=True).wait_for()
     page.wait_for_timeout(2000)  # The workbench holds the page still until its layout has settled.
-    door.evaluate("cell => cell.scrollIntoView({block: 'center'})")
+    shop.evaluate("cell => cell.scrollIntoView({block: 'center'})")
     page.wait_for_timeout(1000)
 
 
@@ -69,7 +70,7 @@ def main() -> None:
         page = browser.new_page(viewport={"width": 1366, "height": 768})
         page.set_default_timeout(90_000)
         page.goto(address)
-        check_door(page)
+        check_shop(page)
         page.screenshot(path=PICTURE)
     print(f"drew {PICTURE}")
 
