@@ -23,7 +23,7 @@ SILENT = (ast.Import, ast.ImportFrom, ast.Assign, ast.AnnAssign, *DEFINITIONS)
 class ChapterSelection(Selection):
     """The statements to run before a cell of a chapter. An experiment runs only if the kernel lacks one of its names.
 
-    An exercise's check gets all other definitions anew, so that it never judges old code. A cell without `answers` is
+    An exercise's check runs all other definitions again, so that it never judges old code. A cell without `answers` is
     an ordinary one, which gets only what is missing.
 
     Args:
@@ -70,6 +70,10 @@ class ChapterSelection(Selection):
             self._select_cell(self._cell_at[position])
         else:
             super()._select(position, name, reader)
+
+    def _best_import(self, name: str, latest: int) -> int:
+        """Prefer a cell that runs anyway, such as a check that repeats the imports of an earlier one."""
+        return latest if self._cell_at[latest] in self._whole_cells else super()._best_import(name, latest)
 
     def _resolve(self, name: str, reader: int) -> None:
         providers = self._providers(name, reader)

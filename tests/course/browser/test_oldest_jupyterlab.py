@@ -28,7 +28,9 @@ def oldest_version(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     return f"4.{minor}.0"
 
 
-def test_the_workbench_passes_its_test_in_the_oldest_jupyterlab(oldest_version, address, page, clone):
-    tests = runpy.run_path(str(Path(__file__).with_name("test_workbench.py")))
-    tests["test_shift_enter_leads_from_a_bug_to_a_complete_task_in_a_new_kernel"](address, page, clone)
+@pytest.mark.parametrize("file", ["test_workbench.py", "test_workbench_chapter.py"])
+def test_the_workbench_passes_its_test_in_the_oldest_jupyterlab(file, oldest_version, address, page, clone):
+    names = runpy.run_path(str(Path(__file__).with_name(file)))
+    (test,) = [value for name, value in names.items() if name.startswith("test_")]
+    test(address, page, clone)
     assert json.loads(page.locator("#jupyter-config-data").text_content())["appVersion"] == oldest_version

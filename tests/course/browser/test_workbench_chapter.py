@@ -39,6 +39,7 @@ def test_shift_enter_solves_an_exercise_in_a_new_kernel_and_shows_an_experiment(
     output = chapter.cell(opening).locator(".jp-OutputArea")
     view = chapter.tab.locator(".jp-WindowedPanel-outer")
     view.dispatch_event("wheel")
+    view.evaluate("(view) => { view.scrollTop = 0; }")
     chapter.tab.get_by_role("heading", level=1).click()
     for index in range(chapter.index(opening) + 1):
         expect(active).to_have_attribute("data-windowed-list-index", str(index))
