@@ -62,7 +62,7 @@ def test_keys_reach_the_notebook_after_an_answer_is_clicked_and_the_editor_after
     page.get_by_text("| Idle").wait_for()
     page.locator(".jp-Notebook .jp-Cell").first.click()
     page.keyboard.press("Shift+Enter")
-    page.get_by_label("right").check()
+    page.locator("label", has_text="right").click()
     page.keyboard.press("Shift+Enter")
     page.locator(".jp-OutputArea-output").get_by_text("42").wait_for()
     assert page.get_by_text("[1]:").count(), "the question's cell should not have been rerun"
