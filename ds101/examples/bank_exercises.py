@@ -26,7 +26,7 @@ LONG_TIMEOUT = 60  # A bank may take its time to reply.
 MIN_PERCENT_SERVED = 90
 
 
-def sets_the_total(bank: type[Node], set_total: type[Message], moved: type[Message]) -> Outcome:
+def sets_the_total(bank: type[Node], set_total: Callable[..., Message], moved: Callable[..., Message]) -> Outcome:
     """Check that a bank stores the total that Lena sets, and that her retries do no harm.
 
     Args:
@@ -73,7 +73,7 @@ def sets_the_total(bank: type[Node], set_total: type[Message], moved: type[Messa
     return first_unsolved(trials) or simulate(create, lose_one_reply)
 
 
-def transfers_once(bank: type[Node], transfer: type[Message], moved: type[Message]) -> Outcome:
+def transfers_once(bank: type[Node], transfer: Callable[..., Message], moved: Callable[..., Message]) -> Outcome:
     """Check that each of Lena's transfers gets a reply and takes effect exactly once, wherever the bank crashes.
 
     Args:

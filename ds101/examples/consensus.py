@@ -8,7 +8,7 @@ Solved: pick_value is correct in all 6 cases.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple
@@ -55,7 +55,7 @@ _CASES = (  # The promises of n1 and n2 for the first ballot of p2.
 _EXAMPLE = (Promise(12, 1, "A1"), _NEWER)  # This is the case in the chapter's picture.
 
 
-def follows_the_value_rule(proposer: type[Node], acceptor: type[Node], propose: type[Message]) -> Outcome:
+def follows_the_value_rule(proposer: type[Node], acceptor: type[Node], propose: Callable[..., Message]) -> Outcome:
     """Check that a proposer picks the right value in ballots whose acceptors have voted before.
 
     Args:
