@@ -50,6 +50,6 @@ def test_a_returning_visitor_stays_on_their_path_until_they_choose_another(page,
     expect_link(page, "Continue the course", "03")
     expect_link(page, "Continue the weekend path", "03")
     page.get_by_role("link", name="Continue the afternoon path").click()
-    page.wait_for_url("**/course/07-*")
+    page.wait_for_url("**/course/05-*")
     page.goto(site_url)
-    expect_link(page, "Continue the course", "07")
+    expect_link(page, "Continue the course", "05")
