@@ -61,7 +61,7 @@ def sets_the_total(bank: type[Node], set_total: Callable[..., Message], moved: C
         return holds()
 
     def lose_one_reply(world: Simulation) -> CheckResult:
-        world.drop(moved, "bank", "lena")
+        world.drop(type(moved(70)), "bank", "lena")
         _, retry = world.run({"lena": [Call("bank", set_total(70), timeout=0.3), Call("bank", set_total(70))]})
         if retry.reply != moved(70):
             return _wrong_reply("Lena retried setting the total to 70 euros", retry, moved(70))
