@@ -62,6 +62,13 @@ const { claim } = globalThis.ds101;
 globalThis.ds101.claim = (ident, host) => previews.get(host) ?? claim(ident, host);
 dispatchEvent(new Event("ds101-link"));
 
+// A widget can change its height after the browser has scrolled to a linked section, which would then be out of view.
+addEventListener("load", () => {
+  const linked = document.querySelector("section:target");
+  const top = linked?.getBoundingClientRect().top;
+  if (top >= 0 && top < innerHeight / 4) reveal(linked); // Otherwise, the visitor has scrolled on.
+});
+
 function foldCode(host, text, caption, open) {
   const input = host.querySelector(".cell_input");
   const details = element("details", { className: "ds101-plumbing", open }, element("summary", {}, text, caption));
