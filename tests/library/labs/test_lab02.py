@@ -110,6 +110,13 @@ def test_a_late_duplicate_may_get_a_copy_of_a_refusal_but_not_a_new_one() -> Non
         assert server_violations(refused, (FIRST, refusal), volatile=True) == {RuleGroup.RESPONSIVENESS}
 
 
+def test_a_misaddressed_request_may_get_a_copy_of_an_answer_from_the_same_incarnation() -> None:
+    earlier = (FIRST, Refused(1, 7)), (replace(FIRST, incarnation=7), Reply(1, "A", 1))
+    assert not server_violations(*earlier, (FIRST, Refused(1, 7), Reply(1, "A", 1)), volatile=True)
+    for steps in ([(FIRST, Reply(1, "A", 2))], [(FIRST, Cancelled(1))], [RESTART, (FIRST, Reply(1, "A", 1))]):
+        assert RuleGroup.FENCING in server_violations(*earlier, *steps, volatile=True)
+
+
 def test_on_real_processes_a_request_may_be_executed_although_its_delivery_was_not_recorded() -> None:
     run = TraceBuilder()
     run.message("n2", "n1", FIRST, arrives=False)
