@@ -200,9 +200,9 @@ from ds101.labs.lab04 import (
 # or an `Expire` for a request that you have answered.
 #
 # You may use timers of your own instead of `Expire`. A timeout may be up to 1.5 periods late, so it can wait for the
-# next round of health checks, and you may ignore a `Result` that arrives after `TIMEOUT` seconds. While a backend is
-# not healthy, you may also ignore its results or let its attempts time out early. Waiting for them serves more clients,
-# but that is not graded.
+# next round of health checks, and you may ignore a `Result` that arrives after `TIMEOUT` seconds. You may also use
+# that allowance to wait for a late `Result` before you reply with `Failed`. While a backend is not healthy, you may
+# ignore its results or let its attempts time out early. Waiting for them serves more clients, but that is not graded.
 #
 # *Round-robin.* The healthy backends take turns. While the same *h* backends are healthy and all others are dead, any
 # *h* consecutive requests must go to *h* different backends.

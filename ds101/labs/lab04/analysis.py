@@ -69,7 +69,7 @@ SAME_VALUE = Requirement(
     "Where does the value in this Response come from, and does it belong to this client's request?",
 )
 FAILS_AT_ONCE = Requirement(
-    "When an attempt times out, its client gets Failed at once.",
+    "When an attempt times out, its client gets Failed promptly.",
     "Which path through the handler of Expire sends nothing? Is the attempt still on record when its timer fires?",
 )
 ONE_REPLY = Requirement(
@@ -89,7 +89,7 @@ KNOWN_REQUEST = Requirement(
 
 # Retries
 WITHIN_BUDGET = Requirement(
-    "A request that times out gets Failed at once if it has no attempt left or the bucket holds fewer than RETRY_COST "
+    "A request that times out gets Failed promptly if it has no attempt left or the bucket holds fewer than RETRY_COST "
     "tokens.",
     "When exactly are tokens earned and spent, and what limits their number? Does MAX_ATTEMPTS include the first "
     "attempt?",
@@ -184,6 +184,7 @@ class _Request:
     attempt: int = 0
     backend: str = ""
     since: float = 0.0  # The time at which the latest attempt began or timed out.
+    fail_by: float = 0.0  # The deadline for Failed if the latest timeout leads to no retry.
     has_timer: bool = False  # Whether the handler that forwarded the latest attempt also set its Expire timer.
     results: dict[int, str] = field(default_factory=dict)  # The value of each attempt whose Result has arrived.
     must_retry: bool = False  # Whether the bucket certainly had enough tokens at the latest timeout.
@@ -250,6 +251,8 @@ class Monitor:
         for event in run.trace:
             if event.kind == "send" and event.node == BALANCER:
                 self._sent_at[event.body["id"] if event.type == "Forward" else event.dst].append(event.at)
+        self._ends = [event.at for event in run.trace if (event.kind, event.node) == ("crash", BALANCER)]
+        self._ends.append(run.ended_at)
         for trigger, sends in _handler_runs(run):
             self._now = trigger.at
             self._failed = {send.dst for send in sends if send.type == "Failed"}  # The clients of this handler.
@@ -295,6 +298,7 @@ class Monitor:
         self._ponged = dict.fromkeys(self._backends, -inf)
         self._pongs: dict[str, Event] = {}  # The latest one from each backend.
         self._heard = dict.fromkeys(self._backends, self._now)
+        self._unsent_retries = set[int]()  # The requests that will be answered during their current backoff.
         self._min_tokens = self._max_tokens = self._capacity = self._settings.get("MAX_TOKENS", 0)
 
     def _finish(self, request: _Request) -> None:
@@ -308,9 +312,14 @@ class Monitor:
         return float(request.since + self._settings["TIMEOUT"])
 
     def _is_deferred(self, request: _Request) -> bool:
-        """Return whether another handler is about to forward or answer a request."""
-        times = [*self._sent_at[request.id], *self._sent_at[request.client]]
-        return any(self._now <= at <= self._now + AT_ONCE + self._margin for at in times)
+        """Return whether another handler is going to forward or answer a request in time, or has no chance to."""
+        times = [*self._sent_at[request.id], *self._sent_at[request.client], *self._ends]
+        due = request.fail_by if request.state is State.EXHAUSTED else self._now + AT_ONCE
+        return any(self._now <= at <= due + self._margin for at in times)
+
+    def _may_lack_tokens(self, request: _Request) -> bool:
+        """Return whether a request that seems to wait for its retry may instead be waiting for its Failed."""
+        return not request.must_retry and self._now <= request.fail_by + self._margin
 
     def _is_overdue(self, request: _Request) -> bool:
         return self._deadline(request) <= self._now + EPSILON
@@ -362,11 +371,13 @@ class Monitor:
                     f"{timer} had not fired, although its TIMEOUT of {timeout:g} s had passed.",
                     *request.handlers,
                 )
-            elif request.state is State.EXHAUSTED and waited > AT_ONCE:
+            elif request.state is State.EXHAUSTED and self._now > request.fail_by + self._margin:
                 problem = f"request {request.id} had timed out at {request.since:.3f} s, but n1 had not replied Failed."
                 requirement = WITHIN_BUDGET if request.budget else EXPIRES_ON_TIME
                 self._report(RuleGroup.REPLY, requirement, f"{problem}{request.budget}", *request.handlers)
             elif request.state is State.WAITING and waited > (limit := self._backoff_limit(request)):
+                if self._may_lack_tokens(request):
+                    continue
                 self._report(
                     RuleGroup.BACKOFF,
                     LONGEST_BACKOFF,
@@ -382,7 +393,7 @@ class Monitor:
         elif event.src == BALANCER:  # A message to itself tells the balancer nothing about a client or a backend.
             return None
         elif event.type == "Request":
-            self._max_tokens = min(self._max_tokens + 1, self._capacity)
+            self._max_tokens = min(self._max_tokens + 1, self._token_ceiling())
             if event.src not in self._failed:  # A request that is rejected at once need not earn a token.
                 self._min_tokens = min(self._min_tokens + 1, self._capacity)
             new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(
@@ -420,6 +431,8 @@ class Monitor:
                 f"but TIMEOUT is {self._settings['TIMEOUT']:g} s.",
                 *request.handlers,
             )
+        # To the client, waiting a little longer for a Result is the same as a late timeout.
+        request.fail_by = max(at + AT_ONCE, self._deadline(request) + self._lateness)
         request.state, request.since = State.EXHAUSTED, at
         if not self._retries:
             return
@@ -434,10 +447,18 @@ class Monitor:
         elif self._max_tokens >= cost:
             request.state = State.WAITING
             self._pay()
+            if not any(sent >= self._now for sent in self._sent_at[request.id]):
+                # The retry will never be sent, so the balancer may not have paid for it, or may refund it.
+                self._unsent_retries.add(request.id)
+                self._max_tokens += cost
+
+    def _token_ceiling(self) -> int:
+        """Return the most tokens that the balancer may have, including those that it may yet refund."""
+        return int(self._capacity + len(self._unsent_retries) * self._settings.get("RETRY_COST", 0))
 
     def _note_budget(self, request: _Request, moment: str) -> None:
         """Record the state of the token bucket for the reports about a request."""
-        low, high, cost = self._min_tokens, self._max_tokens, self._settings["RETRY_COST"]
+        low, high, cost = self._min_tokens, min(self._max_tokens, self._capacity), self._settings["RETRY_COST"]
         tokens = f"{low} of {self._capacity}" if low == high else f"between {low} and {high}"
         request.budget = f"\n{moment}, the bucket should have held {tokens} tokens, and a retry costs {cost}."
 
@@ -571,9 +592,8 @@ class Monitor:
             )
         elif request.state is not State.EXHAUSTED:
             self._check_rejection(request, send)
-        if request.state is State.WAITING and not self._reading.pays_late:
-            # The retry will never be sent, so its tokens may be refunded.
-            self._max_tokens = min(self._max_tokens + self._settings["RETRY_COST"], self._capacity)
+        self._unsent_retries.discard(request.id)
+        self._max_tokens = min(self._max_tokens, self._token_ceiling())
 
     def _check_response(self, request: _Request, send: Event) -> None:
         """Check a Response. Requests only read data, so the Result of any attempt is a valid answer."""
@@ -606,7 +626,7 @@ class Monitor:
         elif is_retry and not has_waited:
             problem += f", which {request.state.value}.{request.budget}"
             self._report(RuleGroup.BUDGET, USES_BUDGET, problem, send, *request.handlers)
-        else:
+        elif not (is_retry and self._may_lack_tokens(request)):
             age = (self._now - self._ponged[healthy[0]]) / self._period
             problem += f", although {healthy[0]}'s Pong was only {age:.1f} periods old."
             self._report(RuleGroup.AVAILABILITY, USES_HEALTHY, f"{problem}\n{PONG_RULE}", send, self._pongs[healthy[0]])

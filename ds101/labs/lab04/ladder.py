@@ -476,10 +476,12 @@ def backs_off(example: Example) -> None:
     attempts = [_expect_attempts(example, number, MAX_ATTEMPTS) for number in numbers]
     longest = 0.0
     for k in range(1, MAX_ATTEMPTS):
-        waits = [_backoff_before(example, each[k], each[k - 1]) for each in attempts]
+        limit = min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))
+        waits = [each[k].at - each[k - 1].at - TIMEOUT for each in attempts]
+        if max(waits) > limit + EPSILON:  # The timeouts may have been late.
+            waits = [_backoff_before(example, each[k], each[k - 1]) for each in attempts]
         longest = max(longest, *waits)
         example.note(f"After attempt {k}, the requests wait {join_names([f'{wait:.3f}' for wait in waits])} s.")
-        limit = min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))
         allowed = f"between 0 and {limit:g} s"
         for wait, sent in zip(waits, attempts, strict=True):
             if not -EPSILON <= wait <= limit + EPSILON:

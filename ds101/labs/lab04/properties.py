@@ -44,6 +44,7 @@ from ds101.labs.stages.handler_runs import handler_runs
 from ds101.text import counted, join_names
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
+from ds101.verdict import Verdict
 
 # Task 1: every request gets one reply, and the healthy backends take turns.
 
@@ -248,7 +249,16 @@ def backoff(run: Run) -> CheckResult:
     """After attempt k times out, the wait is drawn at random from a range that ends at
     min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1)).
     """
-    monitor = run.analysis(monitor_of, retries=True)
+    result = _check_waits(run, run.analysis(monitor_of, retries=True))
+    if result.verdict is Verdict.BROKEN:
+        # A timer that is set during a backoff can look like a late timeout, so the timeouts may have been punctual.
+        punctual = Monitor(run, retries=True)
+        if punctual.backoffs and not punctual.violations:
+            return _check_waits(run, punctual)
+    return result
+
+
+def _check_waits(run: Run, monitor: Monitor) -> CheckResult:
     if RuleGroup.BACKOFF in monitor.violations or not monitor.backoffs:
         return monitor.violations.get(RuleGroup.BACKOFF, inconclusive(NO_RETRY))
     for attempt, shares in monitor.backoffs.items():
