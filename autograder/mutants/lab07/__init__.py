@@ -199,6 +199,7 @@ SKIPS_EXISTING_OUTPUT = {
             return
         attempt = self.storage""",
 }
+OMITS_EMPTY_FILES = {ADD_NAME: f"            if pairs:\n    {ADD_NAME}"}
 INSPECTS_FILES = {
     START_MAPS: f"{START_MAPS}        self.inspect()\n",
     "        self.hand_out(overdue.name)\n": """\
@@ -217,7 +218,7 @@ INSPECTS_FILES = {
 }
 
 CORRECT = [
-    mutant("omits empty files: a missing file counts as empty", {ADD_NAME: f"            if pairs:\n    {ADD_NAME}"}),
+    mutant("omits empty files: a missing file counts as empty", OMITS_EMPTY_FILES),
     mutant(
         "drops tasks while busy: the coordinator assigns them again",
         {READ: ONE_AT_A_TIME, REPORT: f"        self.busy = False\n{REPORT}"},
@@ -236,6 +237,7 @@ CORRECT = [
     ),
     mutant("skips existing output: the worker looks for it before it executes a task", SKIPS_EXISTING_OUTPUT),
     mutant("inspects the files: the coordinator counts a task as done if its output exists", INSPECTS_FILES),
+    mutant("inspects sparse output: the workers omit their empty files", {**INSPECTS_FILES, **OMITS_EMPTY_FILES}),
     mutant(
         "ignores late reports: only the worker's latest assignment counts",
         {IS_UNFINISHED: "        if done.task in self.left and self.given.get(worker) == done.task:\n"},

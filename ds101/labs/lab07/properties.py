@@ -362,7 +362,7 @@ def phase_ordering(run: Run) -> CheckResult:
             result = holds()
             phase = "map" if event.type == "Task" else "reduce"
             unreported = [task for task in job.tasks(phase) if task not in received]
-            if missing := [task.number for task in unreported if not renamed.issuperset(job.outputs(task))]:
+            if missing := [task.number for task in unreported if not _is_published(run, task, renamed, event)]:
                 action = "assigned a reduce task" if phase == "map" else "sent Finished"
                 rule = MAP_BEFORE_REDUCE if phase == "map" else REDUCE_BEFORE_FINISHED
                 return broken(
@@ -372,6 +372,17 @@ def phase_ordering(run: Run) -> CheckResult:
                     about=[event, *last_progress(earlier for earlier in run.trace if earlier.at <= event.at)[:1]],
                 )
     return result
+
+
+def _is_published(run: Run, task: Task, renamed: set[str], moment: Event) -> bool:
+    """Return whether a task's output has its final names. A worker may omit the files that are empty."""
+    job = job_of(run)
+    if renamed.issuperset(job.outputs(task)):
+        return True
+    if renamed.isdisjoint(job.outputs(task)):
+        return False
+    files = next((files for event, files in file_history(run) if event.id == moment.id), None)
+    return files is None or _output_error(task, job, files) is None  # Unknown contents prove nothing.
 
 
 @property_of(
