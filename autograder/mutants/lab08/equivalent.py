@@ -12,10 +12,15 @@ NO_CHANGE = "Applying the same configuration again changes nothing."
 COPY = "The change affects only a copy that is never read again."
 UNUSED = "The field is never read."
 BALANCED = "The result is also balanced."
+NEEDLESS = "A request that changes nothing gets a new number for the same assignment."
 AGAIN = "The step is repeated, and it is idempotent."
 
 EQUIVALENT = {  # The keys are the names of the solutions.
     "reference": {
+        "Controller.start: `1` for `0`": NUMBERS,
+        "Controller.leave: `rest` for `rest and len(rest) < len(self.servers)`": NEEDLESS,
+        "Controller.leave: `len(rest) <= len(self.servers)` for `len(rest) < len(self.servers)`": NEEDLESS,
+        "Controller.rearrange: `2` for `1` (2)": NUMBERS,
         "ShardServer.start: `1` for `0`": NOTHING_NEW,
         "ShardServer.shard: `1` for `0`": NUMBERS,
         "ShardServer.rearrange: `place == self.id` for `place == self.id and owner != self.id`": ITSELF,
@@ -28,6 +33,9 @@ EQUIVALENT = {  # The keys are the names of the solutions.
         "Bank.finish: without `self.tell_asker(asker, request, number, balances)`": LATER,
     },
     "alternative 1": {
+        "Controller.latest: `1` for `0`": NUMBERS,
+        "Controller.change: `servers` for `servers and len(servers) != len(latest['servers'])`": NEEDLESS,
+        "Controller.change: `2` for `1`": NUMBERS,
         "ShardServer.start: `Configuration(type(0)(), [FIRST] * self.SHARDS)` for "
         "`Configuration(0, [FIRST] * self.SHARDS)`": SAME,
         "ShardServer.learn: `configuration.number >= self.configuration.number` for "
