@@ -22,7 +22,7 @@ INTERACTIVE = re.compile(r"\b(predict|quiz|practice|check_exercise|live|play_lev
 REAL_TIME = re.compile(r"\b(Cluster|Proxy|perf_counter|monotonic)\(")
 ONLY_A_DIAGRAM = re.compile(r"Trace\([^)]*\)")
 RANGE = re.compile(r"\{(-?[\d.]*?)\.\.(-?[\d.]*)\}")
-NUMBER = r"(?<![\w.+-])([+-]?\d++(?:\.\d+)?+)"
+NUMBER = r"(?<![\w.+-])([+-]?\d++(?:,\d{3}\b)*+(?:\.\d+)?+)"
 
 notebooks = pytest.mark.parametrize("name", NOTEBOOKS)
 
@@ -77,7 +77,8 @@ def shows(output: str, expected: str) -> bool:
         ranges = [(float(low or "-inf"), float(high or "inf")) for low, high in RANGE.findall(part)]
         pattern = re.compile(NUMBER.join(map(re.escape, RANGE.split(part)[::3])))
         for match in pattern.finditer(output, position):
-            if all(low <= float(number) <= high for number, (low, high) in zip(match.groups(), ranges, strict=True)):
+            numbers = [float(number.replace(",", "")) for number in match.groups()]
+            if all(low <= number <= high for number, (low, high) in zip(numbers, ranges, strict=True)):
                 position = match.end()
                 break
         else:
