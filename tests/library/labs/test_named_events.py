@@ -178,9 +178,10 @@ def test_a_reply_with_the_wrong_number_is_not_reported_as_silence():
     assert run_step("lab09", "executes", edits).headline == "n3 sent Reply with seq=99. It should have had seq=1."
 
 
-def test_a_step_names_the_message_after_which_a_leader_did_not_step_down():
-    result = run_step("lab12", "steps_down", "does not step down")
-    assert described(result.about) == ["deliver HeartbeatReply", "send Heartbeat"]
+def test_a_step_names_the_message_whose_term_was_ignored():
+    ignores_terms = {"self.see(heartbeat.term)": "pass", "self.see(reply.term)": "pass"}
+    result = run_step("lab12", "steps_down", ignores_terms)
+    assert described(result.about) == ["deliver Heartbeat", "send Heartbeat"]
     assert result.about[0].body["term"] == 7
 
 
