@@ -414,8 +414,8 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # *Retry budget.* Keep one token bucket for all requests.
 #
-# - It starts with `MAX_TOKENS` tokens. Each `Request` adds one token when it arrives, but the bucket never holds more
-#   than `MAX_TOKENS`. For a request that fails at once, the token is optional.
+# - It starts with `MAX_TOKENS` tokens. Each `Request` adds one token when it arrives, even if it fails at once, but the
+#   bucket never holds more than `MAX_TOKENS`.
 # - When attempt *k* times out, decide in that handler. If *k* is less than `MAX_ATTEMPTS` and the bucket holds at least
 #   `RETRY_COST` tokens, remove that many and schedule a retry. Otherwise, reply with `Failed` and remove nothing.
 # - You may instead both check the bucket and remove the tokens when the wait is over. You may also refund the tokens

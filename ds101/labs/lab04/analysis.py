@@ -394,8 +394,7 @@ class Monitor:
             return None
         elif event.type == "Request":
             self._max_tokens = min(self._max_tokens + 1, self._token_ceiling())
-            if event.src not in self._failed:  # A request that is rejected at once need not earn a token.
-                self._min_tokens = min(self._min_tokens + 1, self._capacity)
+            self._min_tokens = min(self._min_tokens + 1, self._capacity)
             new = self._pending[event.body["id"]] = self._by_client[event.src] = _Request(
                 **event.body, client=event.src
             )
