@@ -11,7 +11,7 @@ from ds101.draw.style import ROOT, stylesheet
 from ds101.draw.svg import SvgCanvas, document, line, path, rectangle, text
 from ds101.examples.box_rows import BLUE, GREEN, PURPLE, RED
 
-WIDTH, LEFT, LEGEND_WIDTH = 760, 52, 128  # Sizes in pixels.
+WIDTH, LEFT, PLOT_WIDTH = 760, 52, 580  # Sizes in pixels.
 STYLE = f"""
 .{ROOT} .f-text{{font-size:13px}}
 .{ROOT} .f-center{{text-anchor:middle}}
@@ -36,7 +36,7 @@ def draw_load(load: Load, title: str) -> Picture:
     """Draw the offered load, the queue and the timely replies on one time axis, with the pause shaded."""
     duration = load.step * len(load.waiting)
     width = NARROW_WIDTH if is_narrow() else WIDTH
-    plot_width = width - LEFT - LEGEND_WIDTH
+    plot_width = PLOT_WIDTH - (WIDTH - width)  # The axis and the legend keep their room.
     canvas, right, top = SvgCanvas(), LEFT + plot_width, 40.0 if is_narrow() else 82.0
     start, end = (LEFT + plot_width * time / duration for time in load.pause)
     pitch = plot_width / len(load.waiting)
