@@ -41,7 +41,7 @@ from requirements import require
 COURSE = ROOT / "course"
 MIN_WRONG_ANSWERS = 3
 APPROVAL = r"\bSolved\b|^Exploration\(holds"
-QUOTED_LINE = r"^  -?\d+, line \d+"  # The second line of a diagnosis.
+DIAGNOSIS = r"^ *-?\d+, line \d+|\^ has this mistake"  # A note quotes the line of a mistake, and a card marks it.
 CHAPTERS = {
     path.stem: tomllib.loads(path.read_text(encoding="utf-8"))
     for path in sorted(Path(__file__).with_name("exercises").glob("*.toml"))
@@ -152,7 +152,7 @@ def test_every_exercise_with_nodes_has_a_card():
 def test_a_card_names_a_beginners_mistake():
     output = check_output("Responder", {"self.send(sender, Pong())": "return Pong()"})
     assert "answer returns its Pong, but a return value is not sent." in output
-    assert re.search(QUOTED_LINE, output, re.M)
+    assert re.search(r"return Pong\(\)\n +\^ has this mistake", output)
 
 
 @pytest.mark.slow
@@ -170,7 +170,7 @@ def test_the_answer_passes_the_check_and_the_skeleton_does_not(name):
     for answer, expected in ((None, "failing"), ({}, "passing")):
         output = check_output(name, answer)
         assert re.search(EXPECTED[name][expected], output, re.M), output
-        assert not re.search(QUOTED_LINE, output, re.M), output
+        assert not re.search(DIAGNOSIS, output, re.M), output
 
 
 # These answers differ from the chapter's in their messages, timing or storage. Most others only rephrase it.

@@ -68,6 +68,8 @@ MISSING_END = re.compile(r" +\((send not in trace|delivery not in trace|still on
 HARNESS_CHANGES = re.compile(r" (n\d: )?(queue|shown|waiting|requests)\b.*")
 GROWTH = re.compile(r" (gains|loses) .*")  # A change to a collection has a new format, so the row is cut there.
 RELABELED = {"Say(": "say(", "ViewUpdate(incarnation=1, ": "announcement("}  # Messages of the harness.
+# Up to this release, lab13's line shows only a rejection with a low index. That is harmless, and now breaks no rule.
+LAST_WITH_RULE_ON_REJECTIONS = Version("1.2.0")
 RENAMED = "If it was renamed or moved, add its old name to ds101/former_names.py."
 
 
@@ -120,6 +122,10 @@ def for_each_saved_counterexample() -> pytest.MarkDecorator:
         entry = json.loads(path.read_bytes()) | {"time": None, "version": None}
         cases[solution, json.dumps(entry)] = path
     return pytest.mark.parametrize("path", list(cases.values()), ids=release_and_lab)
+
+
+def version_of(release: Path) -> Version:
+    return next(version for version, folder in records().items() if folder == release)
 
 
 def release_and_lab(path: Path) -> str:
@@ -275,7 +281,8 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
             forms = {event, HARNESS_CHANGES.sub("", event)}
             assert any(is_same_row(form, row) for row in rows for form in forms), event
     if "verdict" in saved:
-        assert finding.verdict.name == saved["verdict"]
+        is_corrected = saved["lab"] == "lab13" and version_of(release) <= LAST_WITH_RULE_ON_REJECTIONS
+        assert finding.verdict.name == ("HOLDS" if is_corrected else saved["verdict"])
 
 
 @pytest.mark.parametrize("path", SAVED_COUNTEREXAMPLES, ids=release_and_lab)

@@ -312,6 +312,7 @@ def test_a_violation_is_reported_despite_a_dependence():
     assert result.verdict is Verdict.BROKEN
 
 
+@pytest.mark.filterwarnings("ignore:Simulated nodes share")  # The global only counts the calls.
 def test_a_search_leaves_the_real_objects_and_no_forced_value_behind():
     action = compiled("import time; CALLS = 0", "global CALLS\nCALLS += 1\nself.log(time.time())")
     assert search(action).verdict is Verdict.HOLDS
