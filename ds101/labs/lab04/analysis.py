@@ -188,6 +188,7 @@ class _Request:
     has_timer: bool = False  # Whether the handler that forwarded the latest attempt also set its Expire timer.
     results: dict[int, str] = field(default_factory=dict)  # The value of each attempt whose Result has arrived.
     must_retry: bool = False  # Whether the bucket certainly had enough tokens at the latest timeout.
+    gave_up: bool = False  # Whether the handler of that timeout replied Failed.
     budget: str = ""  # The facts that decided whether it may be retried.
     handlers: list[Event] = field(default_factory=list)  # The last events that changed its state, newest first.
 
@@ -437,9 +438,9 @@ class Monitor:
             return
         attempts, cost = self._settings["MAX_ATTEMPTS"], self._settings["RETRY_COST"]
         self._note_budget(request, f"When attempt {request.attempt} of at most {attempts} timed out")
-        gives_up = request.client in self._failed and self._now - at <= EPSILON
+        request.gave_up = request.client in self._failed and self._now - at <= EPSILON
         request.must_retry = self._min_tokens >= cost
-        if request.attempt >= attempts or (gives_up and not request.must_retry):
+        if request.attempt >= attempts or (request.gave_up and not request.must_retry):
             return
         if self._reading.pays_late:
             request.state = State.WAITING
@@ -617,7 +618,8 @@ class Monitor:
         has_waited = is_retry and self._now - request.since > EPSILON
         lacks_tokens = is_retry and self._reading.pays_late and self._min_tokens < self._settings["RETRY_COST"]
         healthy = self._healthy(send.at)
-        if lacks_tokens or not healthy:
+        # A backend may recover during the backoff, so an outage excuses only a Failed that comes after it.
+        if lacks_tokens or not (healthy or (is_retry and request.gave_up)):
             if has_waited:
                 self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
             if is_retry and self._reading.pays_late and not healthy:  # It may have paid before it chose a backend.
