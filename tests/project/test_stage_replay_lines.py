@@ -23,6 +23,16 @@ STAGE_COUNTS = {
     "lab00": 1, "lab01": 16, "lab02": 14, "lab03": 25, "lab04": 22, "lab05": 17, "lab06": 7,
     "lab07": 11, "lab08": 15, "lab09": 10, "lab10": 12, "lab11": 18, "lab12": 13, "lab13": 17,
 }  # fmt: skip
+# These runs show only behavior that no longer breaks a rule. The comments say which.
+NOW_HARMLESS = (
+    "1.1.3 lab03 AdaptiveDetector, long silences",  # a timeout that has grown by one period per false suspicion
+    "1.2.0 lab03 AdaptiveDetector, long silences",
+    "0.18.0 lab04 Balancer, simulation",  # a timeout that is less than 1.5 periods late
+    "1.1.3 lab04 Retrying, simulation",  # a backoff that is shorter than half of its limit
+    "1.2.0 lab04 Retrying, simulation",
+    "1.1.3 lab07 Worker, simulation",  # an empty file that was not created
+    "1.2.0 lab07 Worker, simulation",
+)
 
 
 def for_each_line(*, real: bool) -> pytest.MarkDecorator:
@@ -74,10 +84,11 @@ def test_every_recorded_stage_is_still_known(path):
 @pytest.mark.sample(10)
 @pytest.mark.cluster
 @for_each_line(real=False)
-def test_a_line_still_gives_its_verdict(path, entry):
+def test_a_line_still_gives_its_verdict(path, entry, request):
     finding = replayed(path, entry)
     assert outcome_of(finding) is not ReplayOutcome.NOT_APPLICABLE, finding.headline
-    assert finding.verdict.name == entry["verdict"], finding.headline
+    is_corrected = any(name in request.node.name for name in NOW_HARMLESS)
+    assert finding.verdict.name == ("HOLDS" if is_corrected else entry["verdict"]), finding.headline
 
 
 @pytest.mark.in_ci("lab05 CausalBroadcast", f"{NEWEST} lab12")  # The other tasks of lab05 use the same kind of stage.
