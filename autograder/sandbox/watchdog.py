@@ -2,9 +2,9 @@
 
 This is the last line of defense when there is no delegated cgroup. It polls every 50 ms, so a tree can overshoot. With
 4 to 16 processes allocating as fast as possible (2 to 3 GiB/s on 2 cores), the overshoot was at most 12% of a 600 MiB
-limit and 2% of a 2 GiB limit. The watchdog cannot see memory that belongs to no process. That includes pipe and socket
-buffers, which are bounded by the limit on open files and by the kernel, and temporary files, which have their own
-limit.
+limit and 2% of a 2 GiB limit. It grows with that rate, and has reached 35% of the smaller limit on a faster machine.
+The watchdog cannot see memory that belongs to no process. That includes pipe and socket buffers, which are bounded by
+the limit on open files and by the kernel, and temporary files, which have their own limit.
 
 A node's sandbox is polled only once a second, because polling a dozen of them quickly would take 5% of the time of
 grading. Its code cannot start processes, and the kernel limits the address space of each process to the memory limit.

@@ -259,6 +259,7 @@ for _ in range(4):
         kept = []
         while len(kept) < 400:  # 4 x 400 MiB at most
             kept.append(bytearray(1 << 20))
+            time.sleep(0.002)  # The overshoot grows with the rate, so it is at most 2 GiB/s on any machine.
         time.sleep(60)
         os._exit(0)
 time.sleep(60)
