@@ -9,7 +9,7 @@ from functools import partial
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
 from ds101.examples.auction import Accepted, Bid, Close, Highest, Rejected
-from ds101.examples.exercise import Outcome, outcome_of, simulate
+from ds101.examples.exercise import Outcome, last_delivery, outcome_of, simulate
 from ds101.explorer.api import explore
 from ds101.explorer.result import Violation
 from ds101.explorer.view import View
@@ -61,7 +61,7 @@ def _explain(violation: Violation) -> CheckResult:
     announced = {house: _person(winner) for house, winner in winners.items() if winner}
     if violation.name == "agreement":
         claims = ", but ".join(f"{house} announced {winner}" for house, winner in announced.items())
-        return broken(f"{claims}. All houses should announce the same winner.", about=_last_delivery(trace))
+        return broken(f"{claims}. All houses should announce the same winner.", about=last_delivery(trace))
     if violation.name == "highest bid":
         return _wrong_winner(trace, announced)
     rejection = trace.filter(kinds=["send"], types=[Rejected]).events[-1]
@@ -72,7 +72,7 @@ def _wrong_winner(trace: Trace, announced: dict[str, str]) -> CheckResult:
     house, winner = next(iter(announced.items()))
     acceptances = trace.filter(kinds=["send"], types=[Accepted])
     best = max(acceptances, key=lambda event: event.body["euros"], default=None)
-    last = _last_delivery(trace)
+    last = last_delivery(trace)
     if best is None:
         return broken(f"{house} announced {winner} as the winner, although no house had accepted a bid.", about=last)
     bid = f"{_person(best.body['name'])}'s bid of {best.body['euros']} euros"
@@ -80,7 +80,7 @@ def _wrong_winner(trace: Trace, announced: dict[str, str]) -> CheckResult:
     rule = "The highest accepted bid should win."
     if last and best.cause == last.id:
         headline = f"{house} announced {winner} as the winner, but then {taker} accepted {bid}. {rule}"
-        return broken(headline, about=[best, _last_delivery(trace, house, Highest)])
+        return broken(headline, about=[best, last_delivery(trace, house, Highest)])
     headline = f"{house} announced {winner} as the winner, but {taker} had accepted {bid}. {rule}"
     reports = (event for event in trace.filter(kinds=["send"], types=[Highest]) if event.src == best.src)
     return broken(headline, about=[last, best, *(report for report in reports if report.dst == house)])
@@ -95,16 +95,7 @@ def _no_winner(trace: Trace, waiting: list[str]) -> CheckResult:
     if not waiting:
         return broken("A house keeps withdrawing its winner, but an announcement should be final.")
     headline = f"{waiting[0]} never announced a winner, but every house should do so once all three are closed."
-    return broken(headline, about=_last_delivery(trace, waiting[0]))
-
-
-def _last_delivery(trace: Trace, house: str = "", kind: type | None = None) -> Event | None:
-    """Return the last message that arrived at any house, or else the last one of a type at a given house."""
-    for event in reversed(trace.events):
-        is_wanted = event.node in ([house] if house else trace.nodes) and (kind is None or event.type == kind.__name__)
-        if event.kind == "deliver" and is_wanted:
-            return event
-    return None
+    return broken(headline, about=last_delivery(trace, waiting[0]))
 
 
 def _person(name: object) -> str:

@@ -126,3 +126,19 @@ def outcome_of(search: Exploration, explain: Callable[[Violation], CheckResult])
 def first_unsolved(outcomes: Iterable[Outcome]) -> Outcome | None:
     """Return the first outcome that is not solved. If they come from a generator, the remaining ones never run."""
     return next((outcome for outcome in outcomes if not outcome.is_solved), None)
+
+
+def last_delivery(trace: Trace, node: str = "", message_type: type | None = None) -> Event | None:
+    """Return the last delivery to a node, or None if there is none. A check can pass it as `about=`.
+
+    Args:
+        trace: The run.
+        node: The receiver. By default, any node of the trace counts.
+        message_type: The type of the message. By default, any type counts.
+    """
+    receivers = [node] if node else trace.nodes
+    for event in reversed(trace.events):
+        has_type = message_type is None or event.type == message_type.__name__
+        if event.kind == "deliver" and event.node in receivers and has_type:
+            return event
+    return None

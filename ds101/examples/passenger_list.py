@@ -6,9 +6,8 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds
-from ds101.event import Event
 from ds101.examples.check_in import PASSENGERS_PER_DESK, Names
-from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
+from ds101.examples.exercise import Outcome, first_unsolved, last_delivery, outcome_of, simulate
 from ds101.explorer import explore
 from ds101.explorer.result import Violation
 from ds101.explorer.view import View
@@ -65,7 +64,7 @@ def _check_in_everyone(world: Simulation) -> CheckResult:
         count = len(world.state(desk)["names"])
         if count != PASSENGERS:
             headline = f"In the end, {desk} has {count} names on its list, but {PASSENGERS} passengers have checked in."
-            return broken(headline, about=_last_list(desk, world.trace))
+            return broken(headline, about=last_delivery(world.trace, desk))
     return holds()
 
 
@@ -80,8 +79,4 @@ def _exchange_lists(world: Simulation) -> CheckResult:
 def _forgetful(forgotten: Iterable[tuple[str, str]], trace: Trace) -> CheckResult:
     desk, name = min(forgotten, key=repr)
     headline = f"{desk} forgot `{name!r}`, but a desk should keep every name that it has known."
-    return broken(headline, about=_last_list(desk, trace))
-
-
-def _last_list(desk: str, trace: Trace) -> Event | None:
-    return next((event for event in reversed(trace.events) if event.kind == "deliver" and event.node == desk), None)
+    return broken(headline, about=last_delivery(trace, desk))
