@@ -2,6 +2,7 @@
 
 Each check has its own process, so that it can be stopped even in an infinite loop, and imports the student's modules
 again. That process starts before the save, which takes the library's import out of the student's wait.
+After a pass, it goes on with more seeds until the next save.
 """
 
 from __future__ import annotations
@@ -13,8 +14,9 @@ import pickle
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -22,10 +24,13 @@ import psutil
 from rich.console import Console
 
 from ds101.errors import Ds101Error, Mistake
+from ds101.labs.checking.seed_search import SeedSearch
 from ds101.labs.editing.linked_file import linked_notebook
 from ds101.labs.loading.linked_solution import Solution, prepare
 from ds101.labs.loading.source_cells import files_needed_by, read_cells
 from ds101.labs.own_labs import use_enclosing_course
+from ds101.labs.passed_tasks import PassedTask, collecting_passes
+from ds101.labs.saved_files import Stamps, stamps_of
 from ds101.labs.specification import find_lab
 from ds101.output.console import printable, use_fallbacks
 from ds101.processes.child import kill_on_parent_exit
@@ -33,9 +38,9 @@ from ds101.processes.child import kill_on_parent_exit
 POLL_INTERVAL = 0.05  # seconds
 CLEANUP_TIME = 0.5  # The seconds that a stopped check's processes get to remove their files and exit.
 WAITING = "Save to check again, or press Ctrl+C to stop."
+SEARCHING = "Grading uses another seed, so the check now tries more seeds. You can edit and save meanwhile."
 
 Check = Callable[..., bool]  # This is `check_file` with all arguments but `path`, `cells` and `notes`.
-Stamps = dict[Path, tuple[int, ...]]
 
 
 def watch(lab: str, path: Path, check: Check) -> None:
@@ -69,7 +74,7 @@ class _Watcher:
 
     def poll(self) -> None:
         # A new module can be the one that a failed import needs.
-        stamps = _stamps([*self._files, *self._path.parent.glob("*.py")])
+        stamps = stamps_of([*self._files, *self._path.parent.glob("*.py")])
         if stamps == self._seen and stamps != self._handled:  # An editor can take several steps to save a file.
             self._handled = stamps
             self._handle_save()
@@ -87,7 +92,7 @@ class _Watcher:
         needed = [path.parent / name for name in files_needed_by(path)]
         self._files |= {*needed, linked_notebook(path) or path}
         # Editors save notebooks automatically, so only a change in their code starts a check.
-        saves = _stamps(file for file in (path, *needed) if file.suffix.lower() != ".ipynb")
+        saves = stamps_of(file for file in (path, *needed) if file.suffix.lower() != ".ipynb")
         try:
             solution = prepare(self._lab, path)
             code = [cell.source for cell in solution.cells or read_cells(path)]
@@ -173,19 +178,32 @@ def serve() -> None:
         sentinel = _winapi.OpenProcess(_winapi.SYNCHRONIZE, False, watcher)
     kill_on_parent_exit(SimpleNamespace(pid=watcher, sentinel=sentinel))
     sys.dont_write_bytecode = True  # Cached bytecode would hide a second edit of a module within the same second.
+    check = partial(check, path=solution.path, cells=solution.cells, notes=solution.notes)
     try:
-        check(path=solution.path, cells=solution.cells, notes=solution.notes)
+        with collecting_passes() as passes:
+            check()
+        _try_more_seeds(passes, check)
     except Ds101Error as error:
         _say(str(error))
 
 
-def _stamps(files: Iterable[Path]) -> Stamps:
-    stamps: Stamps = {}
-    for file in files:
-        with suppress(OSError):
-            status = file.stat()
-            stamps[file] = (status.st_mtime_ns, status.st_size, status.st_ino)
-    return stamps
+def _try_more_seeds(passes: list[PassedTask], check: Check) -> None:
+    """Search the tasks that have passed, beginning with the latest, and show the card of the first bug."""
+    if passes:
+        _say("", SEARCHING)
+    for task in reversed(passes):
+        search = SeedSearch(task)
+        _run_search(search)
+        if search.failing_seed is not None:
+            _say("")
+            check(only=[prop.title for prop in task.properties], fresh=False)
+            return
+
+
+def _run_search(search: SeedSearch) -> None:
+    with Console(stderr=True).status("", spinner="line", refresh_per_second=1) as status:
+        search.run(lambda: status.update(search.progress))
+    _say(search.summary)
 
 
 def _say(*lines: str) -> None:

@@ -20,6 +20,7 @@ class OpenLab:
         self.tab = page.locator('.jp-NotebookPanel:visible:not([style*="content-visibility: hidden"])')
         self.panel = self.tab.get_by_role("region", name="Check", exact=True)
         self.status = self.panel.locator(".ds101-bench-status")
+        self.search = self.panel.locator(".ds101-bench-search")
         self.task = self.panel.locator(".ds101-bench-menu option:checked")
         self.marks = self.tab.locator('.cm-line[class*="ds101-line-"]')
         page.set_viewport_size({"width": 1366, "height": 768})

@@ -1,9 +1,11 @@
-// The Check panel: a menu of tasks, the status, links to the marked lines, the check's outputs, and the hints.
+// The Check panel: a menu of tasks, the status, links to the marked lines, the check's outputs, the hints, and a line
+// about the searches with more seeds.
 
 import type { Cell, CodeCell } from "@jupyterlab/cells";
 import type { IRenderMimeRegistry } from "@jupyterlab/rendermime";
 import { Panel, Widget } from "@lumino/widgets";
 import type { Note } from "./kernel";
+import type { SearchLine } from "./search-line";
 import type { Status } from "./status";
 import type { Task } from "./tasks";
 
@@ -33,6 +35,7 @@ export interface Contents {
   button: Action;
   links: Link[];
   output: CodeCell | null;
+  search: SearchLine | null;
 }
 
 export function element<Tag extends keyof HTMLElementTagNameMap>(
@@ -56,6 +59,8 @@ export class CheckPanel extends Panel {
   private readonly links = element("span", "links");
   private readonly note = element("div", "note");
   private readonly body = new Panel();
+  private readonly search = element("span", "search-text");
+  private readonly searchButton = element("button", "link");
   private output: Widget | undefined;
   private hints: Widget | undefined;
   private contents: Contents | undefined;
@@ -81,6 +86,7 @@ export class CheckPanel extends Panel {
     this.addWidget(new Widget({ node: this.note }));
     this.body.addClass("ds101-beside");
     this.addWidget(this.body);
+    this.addRow("search", this.search, this.searchButton); // At the bottom, it never moves the card.
   }
 
   /** Replaces only what has changed, so that the focus, an open hint and the debugger stay as they are. */
@@ -104,6 +110,7 @@ export class CheckPanel extends Panel {
     if (changed((each) => each.status.note)) this.showNote(status.note);
     if (changed((each) => each.output)) this.showOutput(output);
     if (changed((each) => each.task.hints)) this.showHints(task.hints);
+    this.showSearch(contents.search);
     if (status.state === "busy" || changed((each) => each.output)) this.body.node.scrollTop = 0;
   }
 
@@ -118,6 +125,14 @@ export class CheckPanel extends Panel {
     button.dataset.kind = kind;
     button.append(...withCode(label));
     return button;
+  }
+
+  private showSearch(line: SearchLine | null): void {
+    this.node.dataset.search = line?.kind ?? "none";
+    this.search.textContent = line?.text ?? "";
+    this.searchButton.textContent = line?.action?.label ?? "";
+    this.searchButton.hidden = !line?.action;
+    this.searchButton.onclick = line?.action?.follow ?? null;
   }
 
   private showNote(note: Note | undefined): void {

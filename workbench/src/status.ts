@@ -17,12 +17,15 @@ const WAITING = "Waiting for the kernel, which is starting or running another ce
 const BY_HAND = "This run may have used old definitions. Press Shift+Enter to check your answer";
 const STOPPED = "The check was stopped. Press Shift+Enter to check again.";
 
-export function statusOf(run: Run | null, code: string): Status {
+/** `bug` says what a search with more seeds has found since the task last passed. */
+export function statusOf(run: Run | null, code: string, bug?: string): Status {
   if (!run) return { state: "ready", message: "Edit your answer, and press Shift+Enter to check it." };
   if (run.code !== code || run.output.isDisposed) {
     return { state: "stale", message: "You have edited your code. Press Shift+Enter to check it." };
   }
-  return { ...progressOf(run), note: run.note };
+  const status = progressOf(run);
+  if (bug && status.state === "complete") return { state: "stale", message: `${bug} Press Shift+Enter to see it.` };
+  return { ...status, note: run.note };
 }
 
 function progressOf(run: Run): Status {

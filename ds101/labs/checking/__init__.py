@@ -3,6 +3,7 @@
 - api.py                    `check` and `judge`
 - exercise.py               `check_exercise`, which shows the labs' card for a chapter's exercise
 - checker.py                one check: the saved counterexamples, and then the normal trials
+- seed_search.py            testing a task that has passed with more seeds, in another process
 - old_code.py               the warning that a cell has failed or changed since it defined the solution
 - cell_definitions.py       the names that a cell defines
 - score.py                  the number that `check` returns

@@ -6,6 +6,9 @@ run might lie outside the lab's system model, and fail a correct solution.
 
 A file holds both the run as it was found and its shrunk form. The first decides the verdict, because every correct
 solution passes a run that the stage generated. The second explains the failure.
+
+An edit can shift a saved run so that it passes while the bug remains. So if a search with more seeds finds a violation,
+a second file holds only its seed, and every check of that property adds the seed's trials until they pass.
 """
 
 from __future__ import annotations
@@ -32,7 +35,7 @@ MAX_PER_PROPERTY = 3
 _in_memory: dict[Path, bytes] = {}  # The files that could not be written. They last as long as this process.
 
 
-class Saved(msgspec.Struct, frozen=True):
+class Saved(msgspec.Struct, frozen=True, omit_defaults=True):
     """A saved counterexample.
 
     Attributes:
@@ -42,6 +45,7 @@ class Saved(msgspec.Struct, frozen=True):
         explained: Whether the report explained this failure in full.
         time: When the check began, in nanoseconds since the epoch.
         version: The version of the lab's checks.
+        seed: The seed that failed, in an entry that has no run.
     """
 
     title: str
@@ -50,6 +54,7 @@ class Saved(msgspec.Struct, frozen=True):
     explained: bool
     time: int
     version: str
+    seed: int | None = None
 
 
 class SavedCounterexamples:
@@ -65,8 +70,7 @@ class SavedCounterexamples:
     def to_retry(self, properties: Collection[Property]) -> list[Saved]:
         """Return the counterexamples to try before the normal trials, starting with the last one that was explained."""
         entries = [self._entries[path] for path in self._of(properties)] if self._enabled else []
-        # A run from another version of the checks can be replayed on request, but it must not affect a score.
-        return [entry for entry in entries if entry.original and entry.version == self._version]
+        return [entry for entry in entries if entry.original and self._is_valid(entry)]
 
     def last_line(self, properties: Collection[Property]) -> str:
         """Return the replay line of the most recent failure among these properties.
@@ -96,22 +100,44 @@ class SavedCounterexamples:
         for old in (*copies, *others[MAX_PER_PROPERTY - 1 :]):
             self._delete(old)
 
-    def discard(self, properties: Collection[Property]) -> None:
-        """Delete the counterexamples of these properties."""
-        for path in self._of(properties):
+    def discard(self, properties: Collection[Property], *, with_seeds: bool = True) -> None:
+        """Delete the counterexamples of these properties, and by default their failed seeds."""
+        for path in self._of(properties) + (self._of(properties, seeds=True) if with_seeds else []):
             self._delete(path)
 
-    def _of(self, properties: Collection[Property]) -> list[Path]:
-        """Return the files for these properties, with the most recent first."""
+    def add_seed(self, prop: Property, seed: int) -> None:
+        """Save a seed with which a property is broken."""
+        entry = Saved(prop.title, "", "", False, self._time, self._version, seed)
+        content = msgspec.json.encode(entry)
+        self._write(self._path_of(content), content)
+        self._entries[self._path_of(content)] = entry
+
+    def failed_seeds(self, properties: Collection[Property]) -> tuple[int, ...]:
+        """Return the saved seeds of these properties."""
+        entries = (self._entries[path] for path in self._of(properties, seeds=True))
+        return tuple({entry.seed: None for entry in entries if entry.seed is not None and self._is_valid(entry)})
+
+    @property
+    def lost_points(self) -> dict[str, int]:
+        """A zero for each property with a failed seed, which overrides the points of its last check."""
+        return {prop.title: 0 for prop in self._lab.properties if self.failed_seeds([prop])}
+
+    def _is_valid(self, entry: Saved) -> bool:
+        # A run from another version of the checks can be replayed on request, but it must not affect a score.
+        return entry.version == self._version
+
+    def _of(self, properties: Collection[Property], *, seeds: bool = False) -> list[Path]:
+        """Return the files with the runs or else the seeds of these properties, with the most recent first."""
         titles, entries = {prop.title for prop in properties}, self._entries
-        paths = (path for path, entry in entries.items() if entry.title in titles)
+        paths = (path for path, entry in entries.items() if entry.title in titles and (entry.seed is not None) == seeds)
         return sorted(paths, key=lambda path: (entries[path].time, entries[path].explained), reverse=True)
 
     def _path_of(self, content: bytes) -> Path:
         return self._folder / f"{self._lab.name}-{hashlib.sha256(content).hexdigest()[:16]}.json"
 
     def _read(self) -> dict[Path, Saved]:
-        files = {path: content for path, content in _in_memory.items() if path.parent == self._folder}
+        in_memory = _in_memory.copy()  # A search with more seeds writes from another thread.
+        files = {path: content for path, content in in_memory.items() if path.parent == self._folder}
         if self._enabled:
             with suppress(OSError):
                 for path in sorted(self._folder.glob(f"{self._lab.name}-*.json")):

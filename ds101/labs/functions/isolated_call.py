@@ -174,7 +174,7 @@ class IsolatedWorker:
         with suppress(OSError):  # If the process has exited, the read below detects it.
             self.channel.send_bytes(pickle.dumps(arguments))
         try:
-            if self.channel.poll(timeout):
+            if self._has_reply(timeout):
                 outcome: Outcome = pickle.loads(self.channel.recv_bytes())
                 return outcome
         except (EOFError, OSError):
@@ -203,6 +203,10 @@ class IsolatedWorker:
         if self.process is not None:
             self.process.kill()
         self.channel = self.process = None
+
+    def _has_reply(self, timeout: float) -> bool:
+        assert self.channel is not None
+        return self.channel.poll(timeout)
 
     def _start(self) -> None:
         key = new_key()

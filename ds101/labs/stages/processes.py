@@ -53,7 +53,7 @@ class ProcessStage(TrialStage):
 
     def begin(self, parts: Parts, asked: Iterable[Property], effort: Effort) -> TrialRunner:
         """Prepare the trials for one solution. They run in wall-clock time, so only the first seed is used."""
-        return TrialRunner(self, parts, asked, replace(effort, seeds=1))
+        return TrialRunner(self, parts, asked, replace(effort, seeds=1, failed_seeds=()))
 
     def run(self, nodes: Nodes, trial: Trial) -> Run:
         """Run one trial on a new cluster."""

@@ -8,4 +8,5 @@ Chapters are not graded, so they have a more lenient rule.
 - selection.py  the statements that a check needs, and the cell that is in its way
 - chapters.py   the statements that a chapter's cell needs, given the names in the kernel
 - kernel.py     the extension's request, and running those statements without the kernel's other names
+- searches.py   the queue of tasks that have passed and are being tested with more seeds
 """

@@ -16,17 +16,20 @@ from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from IPython.core.getipython import get_ipython
 from IPython.display import JSON
 
 from ds101.introspection.cell_syntax import RUN_FILE
 from ds101.labs.checking.old_code import CODE_IS_CURRENT
+from ds101.labs.passed_tasks import collecting_passes
 from ds101.labs.workbench.chapters import ChapterSelection
+from ds101.labs.workbench.searches import Searches
 from ds101.labs.workbench.selection import Selection
 
 MARKER = "ds101_check"
+SEARCH = "ds101_search"  # This names both the metadata that asks for a search and the messages about it.
 FUTURE_FLAGS = __future__.annotations.compiler_flag
 EARLIER_OUTPUT = re.compile(r"_+\d*")
 
@@ -53,6 +56,13 @@ def plan(request: str) -> JSON:
     return JSON(reply)  # type: ignore[no-untyped-call]
 
 
+def update_searches(action: Literal["start", "cancel"], keys: list[str]) -> JSON:
+    """Start or cancel searches with more seeds, as the extension asks."""
+    searches = _namespace_of(get_ipython()).searches  # type: ignore[no-untyped-call]
+    (searches.start if action == "start" else searches.cancel)(*keys)
+    return JSON({})  # type: ignore[no-untyped-call]
+
+
 def _forget_own_modules() -> None:
     """Make the next import read the student's files again, because they may have been edited or deleted."""
     importlib.invalidate_caches()
@@ -74,6 +84,7 @@ class _CheckNamespace:
 
     def __init__(self, shell: Any) -> None:
         self._shell = shell
+        self.searches = Searches(self._publish_search)
         self.reset({})
         # IPython's events cannot do this: they do not always come in pairs, and they cannot leave out a statement.
         self._run_statements = shell.run_ast_nodes
@@ -96,8 +107,23 @@ class _CheckNamespace:
         if is_nested or not metadata.get(MARKER):
             return await self._run_statements(statements, *arguments, **options)
         selected = self._steps.get(metadata.get("cellId"))
-        with self._hiding_other_names():
+        with self._hiding_other_names(), self.searches.paused(), self._searching_after(metadata.get(SEARCH)):
             return await self._run_statements(statements if selected is None else selected, *arguments, **options)
+
+    @contextmanager
+    def _searching_after(self, request: dict[str, str] | None) -> Iterator[None]:
+        """If the extension has asked for it, try more seeds on the task that passes within the block."""
+        if request is None:
+            yield
+            return
+        with collecting_passes() as passes:
+            yield
+        if passes:
+            self.searches.add(request["key"], passes[-1], request["mode"])
+
+    def _publish_search(self, state: dict[str, Any]) -> None:
+        kernel = self._shell.kernel
+        kernel.session.send(kernel.iopub_socket, SEARCH, state)
 
     @contextmanager
     def _hiding_other_names(self) -> Iterator[None]:

@@ -6,8 +6,8 @@ import nbformat
 import pytest
 from jupyterlab_session import choose, saved
 from nbformat.v4 import new_code_cell, new_output
-from paths import ROOT
 from playwright.sync_api import expect
+from rare_bugs import solution
 from survivors import eventually
 from workbench_session import OpenLab
 
@@ -20,11 +20,6 @@ SERVER = """class Server(Node):
         total = {}
         self.send(sender, Reply(request.number, request.card, total))
 """
-
-
-def solution(name):
-    cells = nbformat.read(ROOT / "solutions" / LAB02, as_version=4).cells
-    return next(cell.source for cell in cells if cell.source.startswith(f"class {name}("))
 
 
 def insert_cells(clone, before, *cells):
