@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from random import Random
 
@@ -12,7 +12,15 @@ from ds101.labs.lab05.harness import Sort, Work, Write
 from ds101.trials import System, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
-from ds101.trials.fault_types import DELAY, DUPLICATION, REORDERING, STALE_MESSAGES_WITHOUT_LOSS, link_fault
+from ds101.trials.fault_types import (
+    DELAY,
+    DUPLICATION,
+    REORDERING,
+    STALE_MESSAGES_WITHOUT_LOSS,
+    FaultType,
+    Window,
+    link_fault,
+)
 from ds101.trials.reductions import with_smaller_field
 from ds101.trials.scales import log_int, log_uniform, similar_strings
 from ds101.trials.system import node_names
@@ -136,6 +144,25 @@ def chats(random: Random, n: int = 0) -> System:
         posts.append(lambda _: Say(random.choice(UNUSUAL_POSTS)))
     operations = random.sample(posts, random.randint(1, len(posts)))
     return replace(system, operations=operations, max_operations=60, fixed_faults=_skews(random, system))
+
+
+def _clock_corrections(random: Random, nodes: Sequence[str], window: Window) -> Iterator[FaultEvent]:
+    """Set a wall clock forward or backward, and do so again at the end of the window."""
+    node = random.choice(nodes)
+    for number, at in enumerate((window.begin, window.end)):
+        offset = random.choice((-1, 1)) * log_uniform(random, window.unit, MAX_SKEW)
+        yield FaultEvent(at, "skew", (node, ("offset", offset)), number)
+
+
+def chats_with_clock_corrections(random: Random) -> System:
+    """Chat nodes whose wall clocks may agree at first, and jump while the chat is in progress."""
+    system = chats(random)
+    return replace(
+        system,
+        faults=(*system.faults, *[FaultType(_clock_corrections)] * 4),
+        fixed_faults=random.choice(((), system.fixed_faults)),
+        max_operations=30,
+    )
 
 
 def slow_chats(random: Random) -> System:

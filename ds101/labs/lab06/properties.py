@@ -27,7 +27,15 @@ from ds101.labs.lab06.analysis import (
 )
 from ds101.labs.lab06.given import STORE, Granted, Read, Refused, Text, Write, Written
 from ds101.labs.lab06.scenarios import AUDITOR
-from ds101.labs.lab06.stages import HOLDER_SIMULATION, LATE_REFUSALS, LOCK_SIMULATION, STORE_STAGES, SYSTEM_STAGES
+from ds101.labs.lab06.stages import (
+    HOLDER_SIMULATION,
+    HOLDER_TIMING,
+    LATE_REFUSALS,
+    LOCK_SIMULATION,
+    LOCK_TIMING,
+    STORE_STAGES,
+    SYSTEM_STAGES,
+)
 from ds101.labs.specification import display_name_of, property_of
 from ds101.trials import Run
 from ds101.trials.fault_timeline import Span
@@ -167,7 +175,7 @@ lock_property = partial(
     property_of,
     "lab06",
     needs=("LockService",),
-    stages=(LOCK_SIMULATION,),
+    stages=(LOCK_SIMULATION, LOCK_TIMING),
     liveness=True,
     trace_filter=essential_events,
 )
@@ -241,7 +249,7 @@ def lock_liveness(run: Run) -> CheckResult:
 # Task 3: the holder writes only during its leases, and the three parts work together.
 
 timed_property = partial(property_of, "lab06", liveness=True, trace_filter=essential_events)
-holder_property = partial(timed_property, needs=("Holder",), stages=(HOLDER_SIMULATION, LATE_REFUSALS))
+holder_property = partial(timed_property, needs=("Holder",), stages=(HOLDER_SIMULATION, LATE_REFUSALS, HOLDER_TIMING))
 system_property = partial(timed_property, needs=("Store", "LockService", "Holder"), stages=SYSTEM_STAGES)
 
 NO_EARLIER_TURN = Requirement(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from random import Random
@@ -23,6 +23,7 @@ AUDITOR = "audit"  # The client that uses the system at the end. Earlier replay 
 RECOVERY_LEASES = 4
 FIRST_TOKENS = (1, 1, 8, 98, 2**53)
 REFUSED_TOKEN = 2  # `ErraticStore` refuses the writes with this token, and accepts those with the next two.
+MIN_RENEWAL = 0.05  # seconds
 PROCESS_TIMING = {"LEASE": 0.5, "DRIFT": 1.1, "RENEWAL": 0.1}
 
 
@@ -32,7 +33,7 @@ def _timing(random: Random, max_drift: float = 2.0, min_requests: int = 3) -> di
     drift = min(max_drift, random.choice((1, 1.02, 1.1, 1.25, 1.6, 2)))
     requests = random.choice((min_requests, min_requests, min_requests + 0.5, 5, 9))
     renewal_ms = int(1000 * lease / drift / requests)
-    return {"LEASE": lease, "DRIFT": drift, "RENEWAL": max(0.05, renewal_ms / 1000)}
+    return {"LEASE": lease, "DRIFT": drift, "RENEWAL": max(MIN_RENEWAL, renewal_ms / 1000)}
 
 
 def _clocks(random: Random, nodes: Sequence[str], drift: float, offsets: Sequence[Seconds]) -> Iterator[FaultEvent]:
@@ -106,11 +107,11 @@ def stores(random: Random) -> System:
     )
 
 
-def lock_services(random: Random) -> System:
+def lock_services(random: Random, timing: dict[str, float] | None = None) -> System:
     """A lock service whose contenders take many short turns or a few long ones."""
     count = random.choices((1, 2, 3, 4, 6, 10), weights=(2, 8, 8, 3, 1, 1))[0]
     holders = HOLDERS[:count]
-    system = _system(random, [LOCK], holders, _timing(random))
+    system = _system(random, [LOCK], holders, timing or _timing(random))
     behavior = {
         "HOLDERS": len(holders),
         "FIRST_REQUEST": random.choice(((0.0, 0.0), (0.0, 1.0), (0.0, 1.0), (0.0, 6.0))),
@@ -141,9 +142,9 @@ def _saves(random: Random, nodes: Sequence[str], max_gap: Seconds, strings: Sequ
     return [Call(node, Save(text), after=round(random.uniform(0, max_gap), 6)) for node in nodes]
 
 
-def holders(random: Random) -> System:
+def holders(random: Random, timing: dict[str, float] | None = None) -> System:
     """One holder, whose clients keep writing while its leases begin and expire."""
-    timing = _timing(random)
+    timing = timing or _timing(random)
     strings = similar_strings(random)
     system = _system(random, ["n1"], [LOCK, STORE], timing)
     behavior = {
@@ -164,6 +165,16 @@ def holders(random: Random) -> System:
         max_operations=40,
         fixed_workload={"early": [Call("n1", Save("first"), system.timeout, timing["RENEWAL"] / 2)]},
     )
+
+
+def with_extreme_timing(build: Callable[[Random, dict[str, float]], System], random: Random) -> System:
+    """A system with the settings that `_timing` leaves out: the shortest lease, or dozens of renewals per lease."""
+    lease = random.choice((0.2, 1.5, 3))
+    max_drift = min(2, lease / MIN_RENEWAL / 3)
+    drift = round(random.uniform(1, max_drift), 2)
+    system = build(random, {"LEASE": lease, "DRIFT": drift, "RENEWAL": MIN_RENEWAL})
+    # Frequent renewals are expensive, so these trials last only a few leases.
+    return replace(system, max_operations=20, max_faults=2, max_outage=2, settle=min(system.settle, 3 * lease))
 
 
 def late_refusals(random: Random) -> System:

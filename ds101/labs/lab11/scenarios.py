@@ -16,10 +16,13 @@ from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
     CRASH,
     CRASHES,
+    DELAY,
+    DUPLICATION,
     LOSS,
     PARTITION,
     PARTITIONS,
     PAUSE,
+    REORDERING,
     STALE_MESSAGES_WITHOUT_LOSS,
     UNRELIABLE_LINKS,
     Window,
@@ -81,6 +84,13 @@ def rumors(random: Random, n: int = 0) -> System:
 def distinct_rumors(random: Random, n: int) -> System:
     """Nodes that hear different news every time, so that no other report hides one that was lost."""
     return replace(rumors(random, n), operations=[lambda turn: Tell(f"news {turn.number}")])
+
+
+def rumors_on_unreliable_links(random: Random) -> System:
+    """Nodes whose messages are also duplicated, reordered and delayed. The loss stays at a third, as in the task."""
+    system = random.choice((rumors, distinct_rumors))(random, _cluster_size(random))
+    links = (DUPLICATION, REORDERING, DELAY, STALE_MESSAGES_WITHOUT_LOSS)
+    return replace(system, faults=(*system.faults, *links, *links), max_faults=6, max_outage=30, max_operations=30)
 
 
 def _cluster_size(random: Random) -> int:
