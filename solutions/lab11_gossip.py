@@ -99,6 +99,8 @@ counted_twice()
 # | `Look()` | A client reads this node's current value. | `Seen(items)` with a list of strings, or `Total(amount)` for the counter |
 # | `Gossip(state)` | A node sends its state to a peer. You choose the format, which can combine numbers, strings, Booleans, `None`, lists, tuples, sets and dicts. | None required |
 #
+# Reply to every request, even if it changes nothing. Without faults, the reply must arrive within 30 rounds.
+#
 # Your nodes inherit from `Peer` and can use the following:
 #
 # | Name | Description |

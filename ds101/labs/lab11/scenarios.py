@@ -40,6 +40,7 @@ LONG_PERIOD = 0.4  # seconds
 CONVERGENCE_ROUNDS = 30
 MAX_MESSAGES = 2  # The average number of messages that a node may send per round.
 AUDITOR = "late"  # The client that reads every node at the end. Earlier replay lines contain this name.
+PATIENT_CLIENT = "patient"  # This client waits for `CONVERGENCE_ROUNDS` rounds, and must get every reply.
 CLIENT_TIMEOUT = 0.5  # seconds
 CONSTANT_LOSS = FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", 0.33)))
 
@@ -91,6 +92,14 @@ def rumors_on_unreliable_links(random: Random) -> System:
     system = random.choice((rumors, distinct_rumors))(random, _cluster_size(random))
     links = (DUPLICATION, REORDERING, DELAY, STALE_MESSAGES_WITHOUT_LOSS)
     return replace(system, faults=(*system.faults, *links, *links), max_faults=6, max_outage=30, max_operations=30)
+
+
+def insisting(task: Callable[[Random, int], System], requests: Sequence[Message], random: Random) -> System:
+    """Nodes without faults that get each request twice, so that some requests change nothing."""
+    system = task(random, random.choice((2, 3)))
+    timeout = CONVERGENCE_ROUNDS * system.unit
+    calls = [Call(node, request, timeout) for request in requests for node in system.names for _ in range(2)]
+    return replace(system, operations=(), faults=(), crashable=(), fixed_workload={PATIENT_CLIENT: calls})
 
 
 def _cluster_size(random: Random) -> int:
