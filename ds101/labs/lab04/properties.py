@@ -28,6 +28,7 @@ from ds101.labs.lab04.stages import (
     LEAST_LOADED_STAGES,
     LOST_PINGS,
     MASS_OUTAGES,
+    MIXED_FAULTS,
     NEW_INTERPRETER,
     RETRYING_STAGES,
     SHORT_OUTAGES,
@@ -48,7 +49,14 @@ from ds101.verdict import Verdict
 
 # Task 1: every request gets one reply, and the healthy backends take turns.
 
-HEALTH_STAGES = (LOST_PINGS, FLOODS["Balancer"], *BALANCER_STAGES[:-1], MASS_OUTAGES, BALANCER_STAGES[-1])
+HEALTH_STAGES = (
+    LOST_PINGS,
+    FLOODS["Balancer"],
+    *BALANCER_STAGES[:-1],
+    MASS_OUTAGES,
+    MIXED_FAULTS["Balancer"],
+    BALANCER_STAGES[-1],
+)
 NO_RESPONSE = "No client received a Response."
 
 TAKE_TURNS = Requirement(
@@ -165,7 +173,13 @@ def busier_choice(monitor: Monitor) -> CheckResult | None:
     title="least outstanding requests",
     hint="In which two ways can an attempt end? Does a backend's load fall exactly once for each attempt?",
     needs=("LeastLoaded",),
-    stages=(SHORT_OUTAGES, FLOODS["LeastLoaded"], *LEAST_LOADED_STAGES),
+    stages=(
+        SHORT_OUTAGES,
+        FLOODS["LeastLoaded"],
+        *LEAST_LOADED_STAGES[:-1],
+        MIXED_FAULTS["LeastLoaded"],
+        LEAST_LOADED_STAGES[-1],
+    ),
     liveness=True,
     trace_filter=without_health_checks,
 )
@@ -206,7 +220,7 @@ MIN_SPREADS = ((6, 0.001), (20, 0.025))
 MANY_BACKOFFS, HIGH = 70, 0.7  # Even with full jitter, this many draws all stay below this share even more rarely.
 SAME_SHARE, MAX_SAME = 0.001, 1 / 3  # At most this fraction of the backoffs may be this close to each other.
 MAX_DEVIATION = sqrt(12)  # Divided by the square root of the number of draws, this is exceeded as rarely (DKW bound).
-RETRY_STAGES = (STORM, TIMEOUTS, TOTAL_OUTAGES, *RETRYING_STAGES)
+RETRY_STAGES = (STORM, TIMEOUTS, TOTAL_OUTAGES, *RETRYING_STAGES[:-1], MIXED_FAULTS["Retrying"], RETRYING_STAGES[-1])
 NO_RETRY = "No request was retried."
 
 SPREAD_WAITS = Requirement(
@@ -346,7 +360,15 @@ FEW_KEYS_MOVE = Requirement(
     title="minimal disruption",
     hint="Does your choice depend on anything but the key and the names of the healthy backends, such as their number?",
     needs=("Sticky",),
-    stages=(*STICKY_STAGES[:-1], GROWTH, FLOODS["Sticky"], NEW_INTERPRETER, SHRINKAGE, STICKY_STAGES[-1]),
+    stages=(
+        *STICKY_STAGES[:-1],
+        GROWTH,
+        FLOODS["Sticky"],
+        NEW_INTERPRETER,
+        SHRINKAGE,
+        MIXED_FAULTS["Sticky"],
+        STICKY_STAGES[-1],
+    ),
     liveness=True,
     trace_filter=without_health_checks,
 )

@@ -76,10 +76,9 @@ def forwarding(random: Random) -> System:
     return _system(random, settings, similar_strings(random))
 
 
-def retrying(random: Random) -> System:
+def retrying(random: Random, backends: int = 0, timeouts: tuple[float, ...] = (0.5, 1, 2)) -> System:
     """A balancer whose retries are limited sometimes by the budget and sometimes by the number of attempts."""
-    backends = random.choice((1, 2, 2, 3))
-    settings = _settings(random, backends, timeouts=(0.5, 1, 2))
+    settings = _settings(random, backends or random.choice((1, 2, 2, 3)), timeouts)
     backoff = settings["TIMEOUT"] * random.choice((0.125, 0.25, 1))
     cost = random.choice((1, 2, 3, 7, 10))
     settings |= {
@@ -108,6 +107,22 @@ def wide_hashing(random: Random) -> System:
     backends = random.choice((3, 3, 4, 4, 5, 8))
     settings = _settings(random, backends, timeouts=(0.5, 2))
     return _system(random, settings, ["home"])
+
+
+def mixed_faults(random: Random, *, retries: bool = False, restarts: bool = False) -> System:
+    """A short run with any number of backends and many kinds of fault. It is meant for `FullTrials`."""
+    timeouts = (0.5, 1, 2, 4, 8)
+    if retries:  # The other trials of retries have at most three backends.
+        system = retrying(random, random.choice((2, 4, 4, 4, 5, 8)), timeouts)
+    else:
+        backends = random.choice((1, 2, 3, 4, 4, 5, 8))
+        system = _system(random, _settings(random, backends, timeouts), random.sample(UNUSUAL_KEYS, 3))
+    outages = [fault.among(*system.names[1:]) for fault in (random.choice((*CRASHES, LATE_START)), PAUSE)]
+    faults = [*outages, *PARTITIONS, *UNRELIABLE_LINKS]
+    if restarts:  # A crashed balancer never replies, so its clients must not wait for long.
+        faults.append(CRASH.among(BALANCER))
+        system = replace(system, timeout=system.settings["TIMEOUT"] + system.unit)
+    return replace(system, faults=faults, max_faults=5, max_operations=random.randint(2, 5), max_outage=7)
 
 
 def for_processes(random: Random) -> System:
