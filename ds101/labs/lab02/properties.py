@@ -17,11 +17,13 @@ from ds101.labs.lab02.stages import (
     SERVER_GROWTH,
     SERVER_MODEL_CHECK,
     SERVER_PROCESS,
+    SERVER_RETRIES,
     SERVER_SIMULATION,
     VOLATILE_ALONE,
     VOLATILE_GROWTH,
     VOLATILE_MODEL_CHECK,
     VOLATILE_PROCESSES,
+    VOLATILE_RETRIES,
     VOLATILE_SIMULATIONS,
 )
 from ds101.labs.specification import Stage, property_of
@@ -29,7 +31,7 @@ from ds101.trials import Run
 
 # Task 1: the server executes each operation at most once, and its answers are final.
 
-TIMED_SERVER_STAGES = (SERVER_SIMULATION, SERVER_GROWTH, SERVER_PROCESS)
+TIMED_SERVER_STAGES = (SERVER_SIMULATION, SERVER_GROWTH, SERVER_RETRIES, SERVER_PROCESS)
 SERVER_STAGES = (SERVER_MODEL_CHECK, *TIMED_SERVER_STAGES)
 server_property = partial(property_of, "lab02", needs=("Server",), trace_filter=without_timer_changes)
 
@@ -186,7 +188,7 @@ def success_implies_effect(run: Run) -> CheckResult:
 
 # Task 3: a server that loses its table in a crash stays safe by refusing the messages for other incarnations.
 
-SIMULATIONS = (VOLATILE_ALONE, *VOLATILE_SIMULATIONS, VOLATILE_GROWTH)
+SIMULATIONS = (VOLATILE_ALONE, *VOLATILE_SIMULATIONS, VOLATILE_GROWTH, VOLATILE_RETRIES)
 VOLATILE_STAGES: tuple[Stage, ...] = (*SIMULATIONS, VOLATILE_MODEL_CHECK, VOLATILE_PROCESSES)
 volatile_property = partial(
     property_of, "lab02", needs=("Client", "VolatileServer"), trace_filter=without_timer_changes

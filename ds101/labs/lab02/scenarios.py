@@ -12,10 +12,11 @@ from ds101.labs.lab02.given import RETRY, SERVER, Cancel, Cancelled, Charge, Rea
 from ds101.labs.lab02.harness import NEVER_USED, UNADDRESSED, Inspect
 from ds101.labs.stages.student_nodes import Measure
 from ds101.model.messages import Message
-from ds101.trials import System, Trial, Turn
+from ds101.trials import System, Trial, TrialGenerator, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.generator import GeneratedTrials
 from ds101.trials.planning import NAMES
 from ds101.trials.reductions import requests_of, with_requests
 from ds101.trials.scales import log_int, log_uniform, similar_strings
@@ -207,6 +208,32 @@ def volatile_server_alone(random: Random) -> System:
     incarnations = [0] * 8 + [UNADDRESSED, NEVER_USED]
     readers = reader_names(random.randint(1, 3))
     return _network(readers, cards, _client_messages(random, cards, incarnations, MAX_SILENCE))
+
+
+def server_behind_relays(random: Random) -> System:
+    """A server whose clients have fixed addresses, so that partitions and old copies of messages can affect it."""
+    cards = _cards(random)
+    readers = reader_names(log_int(random, 1, 10))
+    return _network(readers, cards, _client_messages(random, cards, [0], MAX_SILENCE))
+
+
+class WithFinalRetries(TrialGenerator):
+    """A generator whose audits begin with a retry of each client's latest operation."""
+
+    def __call__(self, random: Random, size: int = 1) -> GeneratedTrials:
+        """Return an iterator over `size * count` trials."""
+        return _TrialsWithFinalRetries(self, random, size * self.count)
+
+
+class _TrialsWithFinalRetries(GeneratedTrials):
+    def __next__(self) -> Trial:
+        trial = super().__next__()
+        retries: list[Call] = []
+        for _, calls in trial.workload:
+            if numbered := [call for call in reversed(calls) if not isinstance(call.request, Read)]:
+                latest = max(numbered, key=lambda call: call.request.number)
+                retries.append(Call(latest.node, latest.request, TIMEOUT))
+        return replace(trial, audit=((AUDITOR, (*retries, *trial.clients[AUDITOR])),))
 
 
 def _charge(reader: str, card: str, within: float = MIN_DEADLINE, after: float = 0.0) -> Call:

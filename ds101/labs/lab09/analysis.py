@@ -19,7 +19,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.event import NOT_KEPT, Event
 from ds101.history import Operation
 from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
-from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Suspect
+from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Resume, Suspect
 from ds101.labs.lab09.scenarios import DEADLINE, PERIOD
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.trace import Trace
@@ -376,6 +376,8 @@ def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, R
     changes = [event for event in run.trace if event.kind == "log" and event.node == VIEW_SERVICE]
     if changes and changes[-1].detail == DATA_LOST:
         return
+    if run.down and _latest_view(run.trace.events).primary in (None, *run.down):
+        return  # The view service cannot replace a server that stays down, because no backup is ready.
     for call in run.history:
         if call.client == AUDITOR and call.ended is not None:
             times = [call.began, *(event.at for event in changes if call.began < event.at < call.ended), call.ended]
@@ -397,11 +399,14 @@ def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, R
                 elif isinstance(call.request, Suspect):
                     happened, about = describe_unready_backup(events, view)
                     yield end, BECOMES_READY, f"{happened} {context}.", about
-                elif isinstance(call.request, Perform):
+                elif isinstance(call.request, Perform | Resume):
+                    request = "the retries of a request that had no reply yet"
+                    if isinstance(call.request, Perform):
+                        request = f"a new {call.request.op} request"
                     yield (
                         end,
                         ANSWERS_REQUESTS,
-                        f"No server answered a new {call.request.op} request {context}.",
+                        f"No server answered {request} {context}.",
                         stalled_request(waiting, view.primary),
                     )
                 elif isinstance(call.request, Repeat):

@@ -29,6 +29,12 @@ class Repeat(Message):
     __ds101_shown_as__ = ("retry the last request",)
 
 
+class Resume(Message):
+    """A command to retry one client's latest request that has no reply, if there is one. The reply is `Result`."""
+
+    __ds101_shown_as__ = ("retry an unanswered request",)
+
+
 class Redeliver(Message):
     """A command to send some old requests again, as a network with long delays would. The reply is `Result`."""
 
@@ -61,7 +67,7 @@ class Gateway(Node):
     @on(Perform, Repeat)
     def perform(self, operation: Perform | Repeat, caller: str) -> None:
         client = caller.partition(".")[0]
-        if client == AUDITOR and client in self.waiting:  # The service is down, so more reads would only waste time.
+        if client == AUDITOR and self._is_audit_stuck():
             self.send(caller, Result())
             return
         earlier = self.requests.setdefault(client, [])
@@ -71,6 +77,19 @@ class Gateway(Node):
             earlier.append(Request(client, seq, operation.op, operation.key, operation.value))
         self.waiting[client] = caller, AUDIT_ATTEMPTS if client == AUDITOR else ATTEMPTS
         self.attempt(Retry(client))
+
+    @on(Resume)
+    def resume(self, _: Resume, caller: str) -> None:
+        if not self.waiting or self._is_audit_stuck():
+            self.send(caller, Result())
+            return
+        client = min(self.waiting)
+        self.waiting[client] = caller, AUDIT_ATTEMPTS
+        self.attempt(Retry(client))
+
+    def _is_audit_stuck(self) -> bool:
+        """Return whether a call of the audit got no reply, in which case more calls would only waste time."""
+        return any(caller.partition(".")[0] == AUDITOR for caller, _ in self.waiting.values())
 
     @on(Retry)
     def attempt(self, retry: Retry) -> None:

@@ -32,7 +32,7 @@ from ds101.labs.lab02 import (
 from ds101.labs.lab02.analysis.checks import _analyze, state_growth
 from ds101.labs.lab02.analysis.requirements import RuleGroup
 from ds101.labs.lab02.harness import with_reliable_passengers
-from ds101.labs.lab02.scenarios import MIN_DEADLINE, passengers
+from ds101.labs.lab02.scenarios import AUDITOR, MIN_DEADLINE, WithFinalRetries, passengers, server_behind_relays
 from ds101.labs.stages.student_nodes import Measure, Measured, measurable
 from ds101.model.messages import Message, TypeRegistry
 from ds101.trials import Run, TrialGenerator
@@ -183,6 +183,14 @@ def test_a_reader_never_has_two_passengers() -> None:
     for trial in TrialGenerator(passengers, 50)(Random(1)):
         readers = [node for _, calls in trial.workload for node in {call.node for call in calls} - {"n1"}]
         assert len(readers) == len(set(readers))
+
+
+def test_the_audit_retries_the_latest_operation_of_every_client() -> None:
+    for trial in WithFinalRetries(server_behind_relays, 20)(Random(1)):
+        sent = [call.request for _, calls in trial.workload for call in calls if not isinstance(call.request, Read)]
+        retries = [call.request for call in trial.clients[AUDITOR] if not isinstance(call.request, Read)]
+        latest = {request.client: request.number for request in sorted(sent, key=lambda request: request.number)}
+        assert {retry.client: retry.number for retry in retries} == latest
 
 
 @pytest.mark.cluster

@@ -10,12 +10,13 @@ from autograder.mutants import reference
 from ds101 import Call, Simulation, on
 from ds101.labs.lab09 import Request, Server, View, analysis, plot_failover, sold_twice
 from ds101.labs.lab09.analysis import READS_BACK, Answer, Exchange, lost_writes, repeated_writes, unauthorized_replies
-from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Suspect
+from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Resume, Suspect
 from ds101.labs.lab09.properties import availability
 from ds101.labs.lab09.stages import cluster_of
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trace import Event, Trace
 from ds101.trials import Trial
+from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict
 
@@ -96,6 +97,32 @@ def test_no_reply_is_expected_once_both_copies_are_lost():
     assert run.history[-1].reply is None
     assert availability.check(run).verdict is not Verdict.BROKEN
     assert not READS_BACK.is_shown(run)
+
+
+def test_no_reply_is_expected_if_the_primary_stays_down_and_no_backup_is_ready():
+    steps = (*begin_and_end(0.2, 0.3, "crash", "n4"), FaultEvent(0.3, "crash", ("n3",), 2))
+    audit = {AUDITOR: [Call(GATEWAY, Perform("get", "x"), 1.0)]}
+    trial = Trial(None, faults=FaultSchedule(steps, 0.3), settings=PAIR, settle=0.3, audit=audit)
+    run = trial.run(cluster_of(RecoveringReplica, PAIR))
+    assert run.history[-1].reply is None
+    assert availability.check(run).verdict is not Verdict.BROKEN
+
+
+class IgnoresBob(Store):
+    @on(Request)
+    def serve(self, request, sender):
+        if request.client != "bob":
+            super().serve(request, sender)
+
+
+@pytest.mark.parametrize(("server", "verdict"), [(Store, Verdict.HOLDS), (IgnoresBob, Verdict.BROKEN)])
+def test_the_audit_requires_a_reply_to_each_request_that_an_outage_left_unanswered(server, verdict):
+    settings = {"SERVERS": ("n3",), "BACKUPS": "never"}
+    faults = FaultSchedule(tuple(begin_and_end(0.0, 0.6, "partition", [GATEWAY], ["n3"])), 0.6)
+    workload = {client: [Call(GATEWAY, Perform("put", "x", client), 0.1)] for client in ("ada", "bob")}
+    audit = {AUDITOR: [Call(GATEWAY, Resume(), 1.0)] * 3}
+    trial = Trial(None, workload=workload, faults=faults, settings=settings, settle=0.3, audit=audit)
+    assert availability.check(trial.run(cluster_of(server, settings))).verdict is verdict
 
 
 @pytest.mark.parametrize(("server", "primary"), [(Replica, "n4"), (RecoveringReplica, "n3")])
