@@ -37,7 +37,7 @@ from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.student_nodes import Measured
 from ds101.text import join_names
 from ds101.trials import Run, available
-from ds101.trials.adversary.availability import SHOWN_SECONDS
+from ds101.trials.adversary.availability import SHOWN_SECONDS, with_final_audit
 from ds101.trials.fault_timeline import Stall
 from ds101.trials.run import Audit
 from ds101.units import Seconds
@@ -339,6 +339,8 @@ def _shares(messages: Counter[str], divisor: float, decimals: int) -> str:
 
 def check_availability(run: Run) -> CheckResult:
     """Check the adversary's audits, or else the requests that the auditor made after the last fault."""
+    if run.settings.get("persistent"):
+        run = with_final_audit(run, is_reply, DEADLINE)
     if run.audits:
         return _check_audit(run, run.audits[-1])
     requests = [request for request in requests_in(run.history, Request, is_reply) if request.client == AUDITOR]

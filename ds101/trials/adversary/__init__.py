@@ -4,6 +4,7 @@
 - generator.py       `Adversary`, which generates the trials
 - base_director.py   what all directors share
 - director.py        the tactics of one trial
+- retry_director.py  the tactics of a trial that insists on every unanswered request
 - style.py           how often one trial uses each tactic
 - crashes.py         the storage writes after which nodes crash
 - replays.py         the old messages that nodes receive again

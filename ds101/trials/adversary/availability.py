@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.text import join_names
 from ds101.trials.fault_timeline import Span
-from ds101.trials.run import Run
+from ds101.trials.run import Audit, Run
+from ds101.units import Seconds
 
 SHOWN_SECONDS = 2.0  # A report shows only the beginning of the wait, because the rest of it repeats.
 
@@ -33,3 +35,22 @@ def available(run: Run) -> CheckResult:
     # A redirect may be correct, so only an attempt that got no response identifies an event.
     ignored = [attempt for attempt in attempts if attempt.outcome in ("info", "open") and attempt.began < span.end]
     return replace(broken(headline, evidence=span, about=ignored[:1]), sentence=sentence)
+
+
+def with_final_audit(run: Run, is_reply: Callable[[object], bool], deadline: Seconds) -> Run:
+    """Treat the time after the last fault as an audit, in a run whose clients keep trying each node in turn.
+
+    The audit fails if a client gave up after it had waited for the deadline. There is none without a running majority.
+    """
+    running = tuple(node for node in run.classes if node not in run.down)
+    if 2 * len(running) <= len(run.classes):
+        return run
+    waits: dict[str, Audit] = {}
+    for attempt in run.history:
+        earlier = waits.pop(attempt.client, None)
+        if not is_reply(attempt.reply):
+            began = earlier.began if earlier else max(attempt.began, run.last_fault_at)
+            waits[attempt.client] = Audit(running, began, attempt.began, attempt.request)
+    overdue = (wait for wait in waits.values() if wait.ended - wait.began >= deadline)
+    passed = Audit(running, run.last_fault_at, run.ended_at, unanswered=None)
+    return replace(run, audits=(min(overdue, key=lambda wait: wait.began, default=passed),))

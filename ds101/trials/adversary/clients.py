@@ -44,6 +44,10 @@ class Clients:
         """The requests so far, oldest first."""
         return list(self._player.requests.values())
 
+    def unanswered(self) -> list[Request]:
+        """Return the requests that have no reply, oldest first. Each is the latest one of its client."""
+        return [request for request in self.requests if request.answered_at is None]
+
     def acknowledged_keys(self) -> list[str]:
         """Return the keys of the acknowledged writes, beginning with the most recent one."""
         writes = [(request.answered_at, key) for request, key, _ in self._writes if request.answered_at is not None]
@@ -100,7 +104,7 @@ class Clients:
 
     def retry_unanswered(self, node: str) -> Request | None:
         """Send a node one of the latest requests that have no reply, if there are any."""
-        unanswered = [request for request in self.requests if request.answered_at is None]
+        unanswered = self.unanswered()
         return self.retry(node, self._random.choice(unanswered[-RECENT_REQUESTS:])) if unanswered else None
 
     def overwrite(self, node: str) -> Request | None:

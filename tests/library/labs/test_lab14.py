@@ -214,6 +214,14 @@ def test_after_random_faults_only_the_auditor_is_owed_a_reply():
     assert check_availability(run_of((final_read, Redirect()))).rule == analysis.REPLIES_AFTER_FAULTS
 
 
+@pytest.mark.parametrize(
+    ("attempts", "response", "verdict"), [(62, Redirect(), BROKEN), (59, Redirect(), HOLDS), (62, Reply(), HOLDS)]
+)
+def test_every_client_that_keeps_retrying_until_the_deadline_is_owed_a_reply(attempts, response, verdict):
+    exchanges = [*[(STUCK, None)] * attempts, (STUCK, response), (Get(AUDITOR, 1, "x"), Reply())]
+    assert check_availability(run_of(*exchanges, settings={"persistent": True})).verdict is verdict
+
+
 # Targets
 
 

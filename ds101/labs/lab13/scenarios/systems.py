@@ -29,6 +29,7 @@ from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
+from ds101.trials.workload import RetriedCall
 from ds101.world.faults import ANY
 
 # The operations, value domains and permitted faults for a leader among test peers and for a whole cluster.
@@ -69,9 +70,9 @@ def _latency(random: Random, timing: Timing) -> tuple[float, float]:
     return timing.heartbeat / 40, timing.heartbeat / random.choice((4, 12))
 
 
-def leader(random: Random, checks_deadline: bool = True) -> System:
+def leader(random: Random, checks_deadline: bool = True, n: int = 0) -> System:
     """A leader whose followers miss entries, depose it, overwrite its log and elect it again."""
-    names = node_names(random.choice((3, 3, 4, 5, 5, 5, 5, 6)))
+    names = node_names(n or random.choice((3, 3, 4, 5, 5, 5, 5, 6)))
     peers = names[1:]
     timing = random.choice((FASTEST, FAST, SLOW))
     low, high, heartbeat = timing
@@ -329,3 +330,60 @@ def store(random: Random, compacts: bool = False) -> Service:
         settings=SERVICE_TIMING.settings(most_entries),
         deadline=DEADLINE,
     )
+
+
+# The systems that combine most types of fault in each trial, with every number of nodes that the model allows.
+
+SIZES = (3, 3, 4, 5, 6, 7)
+
+
+def leader_with_all_faults(random: Random) -> System:
+    """A leader among test peers. Its clients' links are reliable, because they also carry the peers' commands."""
+    system = leader(random, n=random.choice(SIZES))
+    return replace(system, unit=system.unit / 2, max_operations=2, max_faults=random.randint(6, 9), max_outage=4)
+
+
+def cluster_with_all_faults(random: Random, compacts: bool = False) -> System:
+    """A whole cluster, in which every client retries until it has its Reply."""
+    n = random.choice(SIZES)
+    keys = draw_keys(random)
+    unit = SERVICE_TIMING.max_timeout
+    timeout = unit * random.choice((0.3, 1))
+
+    def retried(node: str, request: Request) -> Call:
+        pause = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
+        return RetriedCall(node, request, timeout, pause, replies=(Reply.__name__,), deadline=1.5 * DEADLINE)
+
+    def new_request(turn: Turn, value: str | None = None) -> Call:
+        """Return a write, or a read if there is no value."""
+        number = turn.number if turn.earlier else 1
+        return retried(turn.node, Request(turn.client, number, random.choice(keys), value))
+
+    def write(turn: Turn) -> Call:
+        return new_request(turn, draw_value(random, f"v{turn.number}"))
+
+    def repeat(turn: Turn) -> Call:
+        return retried(turn.node, turn.earlier[-1].request) if turn.earlier else write(turn)
+
+    crash = random.choice((*faults.CRASHES, faults.CRASH_BUSIEST))
+    links = [random.choice((kind, kind.between((ANY, ANY)))) for kind in faults.UNRELIABLE_LINKS]
+    reads = [Request(AUDITOR, number, key) for number, key in enumerate(keys, start=1)]
+    return System(
+        nodes=n,
+        unit=unit / 2,  # This brings the faults closer together.
+        settings=SERVICE_TIMING.settings(random.choice((1, 2, 3)) if compacts else NO_COMPACTION, persistent=True),
+        operations=[write, write, new_request, repeat],
+        max_clients=random.choice((1, 3, 5)),
+        max_operations=random.choice((4, 10, 20)),
+        faults=(crash, faults.PAUSE, faults.ISOLATE_BUSIEST, *faults.PARTITIONS, *links),
+        max_faults=random.randint(7, 10),
+        max_outage=random.choice((2, 4, 8)),
+        warm_up=unit,
+        audit={AUDITOR: [retried(STUDENT, request) for request in reads]},
+        latency=_latency(random, SERVICE_TIMING),
+    )
+
+
+def store_of_any_size(random: Random, compacts: bool = False) -> Service:
+    """A cluster of three to seven nodes. Most are small, because those are faster to simulate."""
+    return replace(store(random, compacts), nodes=random.choice((*SIZES, *[3] * 8)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from itertools import count, cycle, islice
@@ -25,7 +25,7 @@ from ds101.labs.lab14.given import (
 )
 from ds101.labs.lab14.harness import SearchState
 from ds101.labs.stages.student_nodes import Measure
-from ds101.trials import Service, System, Trial, Turn
+from ds101.trials import FullTrials, Service, System, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
@@ -202,6 +202,35 @@ def several_groups(random: Random, names: Sequence[str] = ()) -> System:
     system = _system(random, names, [key for shard in shards for key in keys_of(shard)[:2]])
     moves = {administrator_of(shard): _moves(random, shard, names) for shard in shards}
     return replace(system, settings={**system.settings, "names": tuple(names)}, fixed_workload=moves)
+
+
+def all_faults(system: Callable[[Random], System], trials: int, random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that combine most types of fault, and in which every client retries until it has its Reply."""
+    for trial in FullTrials(partial(_with_all_faults, system), trials)(random, size):
+        yield trial.with_workload(tuple((name, tuple(map(_persistent, calls))) for name, calls in trial.workload))
+
+
+def _with_all_faults(draw_system: Callable[[Random], System], random: Random) -> System:
+    system = draw_system(random)
+    crash = random.choice((*faults.CRASHES, faults.CRASH_BUSIEST))
+    links = [random.choice((kind, kind.between((ANY, ANY)))) for kind in faults.UNRELIABLE_LINKS]
+    return replace(
+        system,
+        unit=UNIT / 3,  # This brings the faults closer together.
+        settings={**system.settings, "persistent": True},
+        max_clients=random.choice((1, 3, 5)),
+        max_operations=random.choice((4, 8, 14)),
+        faults=(crash, faults.PAUSE, faults.ISOLATE_BUSIEST, *faults.PARTITIONS, *links),
+        max_faults=random.randint(8, 10),
+        max_outage=random.choice((3, 5, 10)),
+    )
+
+
+def _persistent(call: Call) -> Call:
+    """Let a client keep trying until long after the faults, and leave gaps between its numbers."""
+    request = replace(call.request, number=call.request.number**2)
+    # With a short timeout, a slow design would need seconds of retries for each request.
+    return replace(call, request=request, timeout=UNIT / 2, deadline=1.5 * DEADLINE)  # type: ignore[call-arg]
 
 
 def one_group_of_processes(random: Random) -> System:
