@@ -56,7 +56,7 @@ def test_a_search_ends_with_its_kernel_its_tab_and_its_page(start_method, server
     lab.check(rare_server(2, action=ENDLESS))
     processes = running_search(lab, server)
     choose(page, "Kernel", "kernelmenu:restart")
-    page.get_by_role("dialog").get_by_role("button", name="Restart").click()
+    page.get_by_role("dialog").get_by_role("button", name="Confirm Kernel Restart").click()
     expect(lab.search).to_be_hidden()
     assert survivors(processes) == []
 
