@@ -34,7 +34,9 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> Generator[None, An
 def _explanations(error: pytest.ExceptionInfo[BaseException]) -> Iterator[str]:
     entry = error.traceback[-1]
     names = set(re.findall(r"\w+", str(entry.statement)))
-    for name, value in (entry.frame.f_globals | dict(entry.frame.f_locals)).items():
-        is_involved = name in names or name.startswith(TEMPORARY_PREFIX)
-        if is_involved and hasattr(type(value), "__ds101_failure__") and (text := value.__ds101_failure__()):
+    variables = entry.frame.f_globals | dict(entry.frame.f_locals)
+    involved = [value for name, value in variables.items() if name in names or name.startswith(TEMPORARY_PREFIX)]
+    # A report can take seconds, so a result with several names is asked only once.
+    for value in {id(value): value for value in involved}.values():
+        if hasattr(type(value), "__ds101_failure__") and (text := value.__ds101_failure__()):
             yield text

@@ -11,7 +11,7 @@ import pytest
 from ds101 import Call, Message, Mistake, Node, Simulation, Timer, Verdict, explore, on
 from ds101.draw import steps_of
 from ds101.processes import progress
-from ds101.trials import System, TrialGenerator, first_failure
+from ds101.trials import System, TrialGenerator, fault_types, first_failure
 
 
 class Put(Message):
@@ -110,6 +110,42 @@ def test_the_text_of_a_failure_has_the_property_the_reason_and_a_replay_line_tha
     assert eval(call, names).trial == found.trial
 
 
+SYSTEM = System(nodes=2, unit=0.1, operations=[lambda turn: Put()], servers=["n1"], max_operations=10)
+
+
+def few_are_done(run):
+    return len(list(run.sent(Done))) < 3
+
+
+@pytest.mark.parametrize("system", [SYSTEM, lambda random: SYSTEM], ids=["system", "function"])
+def test_a_system_stands_for_a_hundred_trials_with_a_fixed_seed(system):
+    trials = TrialGenerator(lambda random: SYSTEM, 100)(Random(1))
+    assert (
+        first_failure(NeverReads, few_are_done, system).trial == first_failure(NeverReads, few_are_done, trials).trial
+    )
+    assert first_failure(NeverReads, lambda run: True, system).tried == 100
+
+
+def test_only_the_report_for_pytest_runs_the_nodes_again():
+    runs = []
+    found = first_failure(NeverReads, lambda run: runs.append(run) or few_are_done(run), SYSTEM)
+    assert "Replay:" in str(found)
+    assert len(runs) == found.tried
+    assert found.__ds101_failure__().count("Done()") == 3
+
+
+def test_a_failure_that_does_not_repeat_keeps_its_original_report():
+    verdicts = iter([False])
+    found = first_failure(NeverReads, lambda run: next(verdicts, True), SYSTEM)
+    assert found.__ds101_failure__() == str(found)
+
+
+def test_each_fault_type_has_its_own_name():
+    types = [value for value in vars(fault_types).values() if isinstance(value, fault_types.FaultType)]
+    assert len(set(map(repr, types))) == len(types)
+    assert repr(fault_types.CRASH_LOOP.among("n1")) == "<fault type: crash loop of n1>"
+
+
 FAILING_TESTS = '''
 from random import Random
 from ds101 import Call, Message, Node, explore, on
@@ -120,6 +156,7 @@ class Answer(Message): pass
 class Server(Node):
     @on(Ask)
     def ask(self, ask, client):
+        print("Answering.")
         self.send(client, Answer())
 
 def is_silent(run):
@@ -141,6 +178,9 @@ def test_message():
     found = first_failure(Server, is_silent, trials())
     assert found, str(found)
 
+def test_short_form():
+    assert first_failure(Server, is_silent, System(nodes=1, unit=0.1, operations=[lambda turn: Ask()]))
+
 def test_unrelated():
     found = first_failure(Server, is_silent, trials())
     assert 1 == 2
@@ -154,12 +194,16 @@ def test_pytest_shows_the_whole_report_once_for_each_assertion_on_a_result(tmp_p
     environment = os.environ | {"PYTHONIOENCODING": "utf-8"}
     output = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, encoding="utf-8").stdout
     *explained, unrelated = output.split("_ test_")[1:]
-    assert len(explained) == 3, output
+    assert len(explained) == 4, output
     for report in explained:
         assert "✗ Violated: The server never answers." in report
         assert "It answered." in report
-        assert report.count("Replay:") == 1
+        assert report.count("ds101 report") == 1
+        assert "Ask()" in report.partition("ds101 report")[2]
+        # The message of one assertion has the replay line of the trial before shrinking.
+        assert report.count("Replay:") == 1 + report.startswith("message")
     assert "Replay:" not in unrelated
+    assert "Answering." not in output.partition("FAILURES")[0]
 
 
 class Ticker(NeverReads):
