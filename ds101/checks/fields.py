@@ -123,6 +123,11 @@ def format_key(key: Any) -> str:
     return truncate(str(name), 60) if isinstance(name, str) and name.strip() else format_value(key)
 
 
+def key_prefix(key: Any) -> str:
+    """Return the beginning of a headline about one key, such as `Key 'x': `. It is empty if the key is None."""
+    return "" if key is None else f"Key {format_value(unwrapped(key))}: "
+
+
 def short_text(request: Any, reply: Any, outcome: str, field: str = KEY) -> str:
     """Format an operation as a short label without its key: `Put(1)`, `Get() → 1` or `Put(1) → ?`."""
     if isinstance(request, Named):

@@ -14,15 +14,16 @@ def contains_fault(lab, name):
     return cards.measure_step(bug).contains_fault
 
 
-def test_the_ranking_lists_a_faulty_line_that_ran_in_another_event():
-    assert contains_fault("lab11", "fixed peer")
-
-
 @pytest.mark.parametrize(
     ("lab", "name"),
-    [("lab02", "Failed without confirmation"), ("lab09", "single Ack"), ("lab12", "leads in the next term")],
+    [
+        ("lab02", "Failed without confirmation"),
+        ("lab09", "single Ack"),
+        ("lab11", "fixed peer"),
+        ("lab12", "leads in the next term"),
+    ],
 )
-def test_whole_functions_contain_a_faulty_line_that_the_ranking_misses(lab, name):
+def test_a_steps_card_contains_the_faulty_line(lab, name):
     assert contains_fault(lab, name)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import accumulate
 
-from ds101.checks.fields import format_key
+from ds101.checks.fields import format_key, key_prefix
 from ds101.checks.linearizability.first_violation import FirstViolation, find_first_violation, violation_at
 from ds101.checks.linearizability.impossible_reads import ImpossibleRead
 from ds101.checks.linearizability.operations import Item
@@ -83,8 +83,7 @@ def _positions_to_show(violation: FirstViolation) -> list[int]:
 
 
 def _headline(violation: FirstViolation, model: Model, cause: str, *, real_time: bool) -> str:
-    prefix = f"{format_key(violation.key)}: " if violation.key is not None else ""
-    prefix += f"{cause} " if cause else ""
+    prefix = key_prefix(violation.key) + (f"{cause} " if cause else "")
     caveat = "" if violation.exact else "The first violation is at or before this point: "
     operation, reason = format_operation(violation.operation, model), _reason(violation, model, real_time=real_time)
     return f"{prefix}{caveat}{operation} cannot be placed in any valid order. {reason}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import reprlib
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from math import inf
 
@@ -103,7 +103,7 @@ def overdue_client(run: Run) -> str:
         return ""
     client, asked_at, due = call
     return (
-        f"{base_name(client)} sent Wait at {asked_at:.2f} s, "
+        f"The client {base_name(client)} sent Wait at {asked_at:.2f} s, "
         f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."
     )
 
@@ -206,6 +206,17 @@ def last_progress(events: Iterable[Event]) -> list[Event]:
         elif event.kind == "fire" and len(progress) == 1:
             progress.append(event)
     return progress
+
+
+def stalled_task(events: Sequence[Event], task: Task) -> list[Event]:
+    """Return the handler that last assigned an unfinished task again and its latest assignments, or else the stall."""
+    progress = last_progress(events)
+    sends = [event for event in events if (event.kind, event.type, event.node) == ("send", "Task", COORDINATOR)]
+    assignments = [send for send in sends if task_of(send) == task]
+    if len(assignments) < 2 or (progress and assignments[-1].at <= progress[0].at):
+        return progress
+    # The handler comes first, because a card would otherwise mark the assignment itself as wrong.
+    return [*(event for event in events if event.id == assignments[-1].cause), *assignments[-3:]]
 
 
 def missed_reply(trace: Trace, client: str) -> list[Event]:

@@ -25,6 +25,7 @@ from ds101.labs.lab07.analysis import (
     protocol_events,
     sends_of,
     stable_since,
+    stalled_task,
     task_of,
     time_limit,
 )
@@ -406,7 +407,7 @@ def parallel_speedup(run: Run) -> CheckResult:
     task, duration = max(first_reports(run).items(), key=lambda report: report[1])
     if duration == inf:
         headline = f"No worker ever finished {task.kind} task {task.number}."
-        return broken(headline, rule=EVERY_TASK_RUNS, about=last_progress(run.trace))
+        return broken(headline, rule=EVERY_TASK_RUNS, about=stalled_task(run.trace.events, task))
     job = job_of(run)
     alone = HEALTHY * job.TASK_TIMEOUT * (job.SPLITS + job.PARTS)
     if duration >= alone / 2:
@@ -448,7 +449,7 @@ def straggler_tolerance(run: Run) -> CheckResult:
             f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.",
             evidence=Span(0.0, due),
             rule=TASKS_REASSIGNED,
-            about=last_progress(event for event in run.trace if event.at <= due),
+            about=stalled_task([event for event in run.trace if event.at <= due], task),
         )
     if error := overdue_client(run):
         return broken(error, rule=CLIENTS_NOTIFIED, about=overdue_reply(run))

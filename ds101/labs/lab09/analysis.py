@@ -367,7 +367,7 @@ def unauthorized_replies(run: Run, found: Sequence[Exchange]) -> Iterator[tuple[
                     NO_DEPOSED_PRIMARY,
                     f"{server}, the deposed primary of view {view.number}, answered {exchange}, which began after "
                     f"{exchange.successor.primary} had taken over in view {exchange.successor.number}.",
-                    [event],
+                    [event, view_change(run.trace.events, exchange.successor.primary, exchange.successor.number)],
                 )
 
 
@@ -437,7 +437,9 @@ class Strings(Model):
 
     def label(self, operation: Operation) -> str:
         request = operation.request
-        return f"{request.op} {request.value}".strip() + (f": {operation.reply!r}" * (operation.outcome == "ok"))
+        argument = "" if request.op == "get" else repr(request.value)
+        result = repr(operation.reply) if operation.outcome == "ok" else "?"
+        return f"{request.op}({argument}) → {result}"
 
 
 def _operations(found: Sequence[Exchange]) -> Iterator[Operation]:
@@ -446,7 +448,8 @@ def _operations(found: Sequence[Exchange]) -> Iterator[Operation]:
         request, began, client = exchange.request, exchange.began, exchange.request.client
         distinct = {answer.value: answer for answer in reversed(exchange.answers)}  # A get may be executed again.
         for answer in distinct.values():
-            name = client if answer is exchange.answers[0] else f"{client} (request {request.seq}, {answer.at:.4f} s)"
+            copy = f"a copy (request {request.seq}, {answer.at:.4f} s) of {client}"  # A headline adds "'s get()".
+            name = client if answer is exchange.answers[0] else copy
             yield Operation(name, answer.server, request, began, answer.at, "ok", answer.value)
         if distinct or request.op == "get":
             continue

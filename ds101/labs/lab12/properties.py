@@ -205,39 +205,40 @@ def leader_stability(run: Run) -> CheckResult:
 def _check_stable_period(period: StablePeriod | None) -> CheckResult:
     if period is None:
         return inconclusive("No run was long enough after its last fault.")
-    rule, problem, at, send = _instability(period)
+    rule, problem, at, sends = _instability(period)
     if not problem:
         return holds()
     if not period.was_prompt:
         return inconclusive(f"Messages took up to {1000 * period.longest_delay:.0f} ms, too long for the deadline.")
     headline = f"More than {RECOVERY_TIMEOUTS} maximum election timeouts after the last fault, {problem}"
-    return broken(headline, evidence=Span(at - period.longest, at + period.longest / 4), rule=rule, about=send)
+    return broken(headline, evidence=Span(at - period.longest, at + period.longest / 4), rule=rule, about=sends)
 
 
-def _instability(period: StablePeriod) -> tuple[Requirement, str, float, Event | None]:
-    """Return the rule, description, time and message of the first problem. Without one, the description is empty."""
+def _instability(period: StablePeriod) -> tuple[Requirement, str, float, list[Event]]:
+    """Return the rule, description, time and messages of the first problem. Without one, the description is empty."""
     if not period.leaders:
         candidates = " and ".join(sorted({send.src for send in period.sends if send.type == "RequestVote"}))
         reason = f"The elections of {candidates} failed." if candidates else "No node started an election."
-        return ELECTS_LEADER, f"no leader sent heartbeats. {reason}", period.begins + period.longest, None
+        return ELECTS_LEADER, f"no leader sent heartbeats. {reason}", period.begins + period.longest, []
     leader, term = period.leaders[0]
+    heartbeat = next(send for send in period.sends if send.type == "Heartbeat")
     for send in period.sends:
         if send.type == "RequestVote" and send.body["term"] > term:
             election = f"{send.src} started an election for term {send.body['term']}"
-            return TERM_SETTLES, f"{election}, although {leader} was leader in term {term}.", send.at, send
+            return TERM_SETTLES, f"{election}, although {leader} was leader in term {term}.", send.at, [send, heartbeat]
         if send.type == "Heartbeat" and (send.src, send.body["term"]) != (leader, term):
             return (
                 SINGLE_LEADER,
                 f"{leader} sent heartbeats in term {term}, and {send.src} in term {send.body['term']}.",
                 send.at,
-                send,
+                [send, heartbeat],
             )
     unreached = " and ".join(period.unreached)
     return (
         REACHES_ALL,
         unreached and f"{leader} was leader in term {term}, but no heartbeat reached {unreached}.",
         period.begins,
-        None,
+        [],
     )
 
 
@@ -266,10 +267,12 @@ def message_complexity(run: Run) -> CheckResult:
     shown = Span(period.begins, period.begins + 2 * period.interval)
     for position, send in enumerate(period.sends):
         if send.type == "RequestVote":
-            if not period.was_prompt or all(earlier.type != "Heartbeat" for earlier in period.sends[:position]):
+            heartbeats = [earlier for earlier in period.sends[:position] if earlier.type == "Heartbeat"]
+            if not period.was_prompt or not heartbeats:
                 return unstable
             problem = f"{send.src} asked for votes in term {send.body['term']}, although {leader} was the leader."
-            return broken(problem, evidence=Span(send.at - period.interval, send.at), rule=NO_VOTE_REQUESTS, about=send)
+            span = Span(send.at - period.interval, send.at)
+            return broken(problem, evidence=span, rule=NO_VOTE_REQUESTS, about=[send, heartbeats[-1]])
     counts = Counter(send.type for send in period.sends)
     intervals = period.seconds / period.interval
     limit = 2 * (len(run.classes) - 1)

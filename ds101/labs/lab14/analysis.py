@@ -352,8 +352,8 @@ def check_availability(run: Run) -> CheckResult:
     # A redirect may be correct, so only an attempt that got no response identifies an event.
     ignored = [attempt for attempt in run.history if attempt.request == last.request and attempt.reply is None]
     return broken(
-        f"From {last.began:.3f} s on, there were no faults. A client sent {last.request!r} to each node in turn, and "
-        f"was still waiting {DEADLINE:.0f} s later.",
+        f"A client was still waiting for a reply to {last.request!r} after {DEADLINE:.0f} s. "
+        f"It tried each node in turn, and there were no faults from {last.began:.3f} s on.",
         evidence=_stall(last.request, last.began + SHOWN_SECONDS),
         rule=REPLIES_AFTER_FAULTS,
         about=ignored[:1],
@@ -435,8 +435,9 @@ def check_deletion(run: Run) -> CheckResult:
     keepers = [search.node for search in searches if search.reply.was_found]
     if keepers:
         return broken(
-            f"Group a gave shard {MOVED_SHARD} to group b {run.settings['fault']}. After {DELETION_TIME:.0f} s without "
-            f"faults and {WINDOW} more writes, the shard's values were still in the state of {join_names(keepers)}."
+            f"The values of shard {MOVED_SHARD} were still in the state of {join_names(keepers)} after "
+            f"{DELETION_TIME:.0f} s without faults and {WINDOW} more writes. "
+            f"Group a had given that shard to group b {run.settings['fault']}."
         )
     return run.analysis(check_safety)
 

@@ -24,8 +24,9 @@ def available(run: Run) -> CheckResult:
         return replace(holds(), sentence=sentence)
     waited = audit.ended - audit.began
     headline = (
-        f"From {audit.began:.3f} s on, {join_names(audit.nodes)} were connected and had no faults. A client sent "
-        f"{audit.unanswered!r} to each of them in turn, and was still waiting {waited:.0f} s later."
+        f"A client was still waiting for a reply to {audit.unanswered!r} after {waited:.0f} s. "
+        f"It tried {join_names(audit.nodes)} in turn, which were connected and had no faults "
+        f"from {audit.began:.3f} s on."
     )
     attempts = [call for call in run.history if call.request == audit.unanswered and call.began >= audit.began]
     responses = {type(attempt.reply).__name__ for attempt in attempts if attempt.outcome == "ok"}

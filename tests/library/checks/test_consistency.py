@@ -151,7 +151,7 @@ def test_seeing_concurrent_writes_in_opposite_orders_is_causal_but_not_sequentia
     result = sequentially_consistent(two_views(), MODEL)
     assert result.verdict is BROKEN
     assert result.headline == (
-        "x: dan's read() → 1 (4–5 s) cannot be placed in any valid order. "
+        "Key 'x': dan's read() → 1 (4–5 s) cannot be placed in any valid order. "
         "It would have to come before bob's write(2) (0–1 s). After the preceding operations, the value is 2."
     )
 

@@ -98,6 +98,14 @@ def test_a_named_message_is_found_among_many_whatever_the_headline_says(run):
     assert "n1 → n7: Beat(number=17)" in picture.text
 
 
+def test_a_picture_of_missing_progress_shows_the_last_messages_before_the_deadline(run):
+    focus = run.call("Write", None)
+    run.heartbeats(100)
+    options = {"focus": focus, "about": [focus], "evidence": Span(0, 203)}
+    assert not any("number=49" in line for line in run.sketch(**options).text)
+    assert run.sketch(**options, with_end=True).text[-2].endswith("Beat(number=49)")
+
+
 def test_a_span_ends_the_picture(run):
     run.heartbeats(100)
     assert run.sketch(evidence=Span(0, 3)).text == ("1.000 s  n1: Tick fires", "3.000 s  n1 → n2: Beat(number=0)")

@@ -231,6 +231,14 @@ def test_state_that_a_restart_lost_is_shown_with_the_storage(evidence_for):
     assert shown.state == (("total", "0"), ("storage['sum']", "5"))
 
 
+def test_a_long_value_that_is_also_stored_is_printed_once(evidence_for):
+    shown = evidence_for("self.total = 1\nself.items = self.storage['items'] = list(range(50))\nself.copy = self.total")
+    state = dict(shown.state)
+    assert (state["total"], state["copy"]) == ("1", "1")
+    assert sum("[0, 1, 2" in value for value in state.values()) == 1
+    assert list(state.values())[-1].startswith("the same as ")
+
+
 def test_an_unanswered_request_shows_the_branch_that_was_skipped(evidence_for):
     def answers(example):
         """Answer."""

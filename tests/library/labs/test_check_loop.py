@@ -2,6 +2,7 @@
 
 import shutil
 import sys
+from functools import partial
 from random import Random
 from types import ModuleType
 
@@ -10,6 +11,7 @@ import pytest
 from ds101 import Message, Node, Timer, on
 from ds101.browser.kernel import Kernel
 from ds101.checks.result import broken, holds
+from ds101.draw.picture import Picture
 from ds101.errors import Mistake
 from ds101.labs import check, judge
 from ds101.labs.checking import checker, saved_counterexamples
@@ -149,7 +151,9 @@ def steps_in(text):
     return [line.partition("   ← lead")[0] for line in text.splitlines() if "n1" in line]
 
 
-def test_an_unfixed_bug_is_shown_again_without_shrinking(capsys, monkeypatch):
+@pytest.mark.parametrize("draw", [None, lambda in_page: Picture("<svg/>", ())], ids=["plain", "own picture"])
+def test_an_unfixed_bug_is_shown_again_without_shrinking(capsys, monkeypatch, draw):
+    monkeypatch.setattr(sys.modules[__name__], "broken", partial(broken, draw=draw))
     assert unique(Forgetful) == 3
     assert unique(Forgetful, seed=2, verbose=True) == 0
     first = capsys.readouterr().out

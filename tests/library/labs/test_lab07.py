@@ -168,7 +168,9 @@ def test_file_and_task_violations_are_detected_and_described(prop: Any, events: 
 
 def test_a_client_must_be_notified_by_the_deadline_unless_the_coordinator_crashes() -> None:
     events = [("ada.1", "n1", Wait()), *REPORTS]
-    expected = "ada sent Wait at 0.01 s, but the coordinator had not sent Finished by the deadline at 5.01 s."
+    expected = (
+        "The client ada sent Wait at 0.01 s, but the coordinator had not sent Finished by the deadline at 5.01 s."
+    )
     assert headline_of(straggler_tolerance, *events, seconds=6) == expected
     assert not headline_of(straggler_tolerance, *events, seconds=5)
     assert not headline_of(straggler_tolerance, *events, ("n1",), seconds=6)

@@ -6,7 +6,10 @@ from lab_steps import parts_with, step_named
 from autograder.mutants.counterexamples import load_cases, property_of_line, replay, simulated_trial, solution
 from ds101 import Node, on
 from ds101.checks.wrong_reply import events_about
+from ds101.event import Event
 from ds101.labs.lab02 import RETRY, SERVER, Charge, Done, Reply, Request, RetryDue, ladder
+from ds101.labs.lab07 import Task
+from ds101.labs.lab07.analysis import stalled_task
 from ds101.labs.stages.trial_runner import check_run
 
 
@@ -134,6 +137,16 @@ def test_a_property_names_the_nodes_of_its_events(lab, rule, events):
     stage, nodes, trial = simulated_trial(prop, solution(lab, case.mutant), case.replay)
     run = stage.run(nodes, trial)
     assert named(run.trace, check_run(prop, run)).startswith(events)
+
+
+def test_an_unfinished_task_names_its_latest_assignments_after_the_handler_that_sent_the_last():
+    task = {"kind": "map", "number": 0}
+    events = [Event("start", "start", 0.0, "n1", 0, None)]
+    for second in range(1, 6):
+        events.append(Event(f"fire {second}", "fire", second, "n1", second, None, type="Overdue"))
+        events.append(Event(f"send {second}", "send", second, "n1", second, f"fire {second}", type="Task", body=task))
+    assert [event.id for event in stalled_task(events, Task(**task))] == ["fire 5", "send 3", "send 4", "send 5"]
+    assert [event.id for event in stalled_task(events[:3], Task(**task))] == ["start", "fire 1"]
 
 
 class EndlessClient(Node):

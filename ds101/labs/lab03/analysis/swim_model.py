@@ -109,16 +109,17 @@ class ProbeModel:
         line = self._line
         starts: dict[str, list[Event]] = defaultdict(list)
         for life in self._lives:
-            numbers = set()
+            first_uses: dict[int, Event] = {}
             for probe in life.probes:
-                if (number := probe.ping.body["number"]) in numbers:
+                number = probe.ping.body["number"]
+                if (first := first_uses.setdefault(number, probe.ping)) is not probe.ping:
                     yield self._failure(
                         requirements.NEW_NUMBER,
                         f"{probe} reused the number {number}, so an old Ack could match.",
                         probe.ping.at,
                         probe.ping,
+                        first,
                     )
-                numbers.add(number)
                 starts[life.start.node].append(probe.ping)
         for node, span in [(name, span) for name in line.nodes for span in line.up[name]]:
             inside = [ping for ping in starts[node] if span.begin < ping.at < span.end]

@@ -134,7 +134,7 @@ REPLIES_AFTER_COMMIT = Requirement(
     "different request?",
 )
 READS_THROUGH_LOG = RuledOut(
-    "This lab rules out read index and lease reads: every read goes through the log.",
+    "In this lab, every read goes through the log, even where a read index or a lease would be safe.",
     "Treat a read like a write: append it to the log, and send its Reply when you apply that entry.",
 )
 CORRECT_RESULT = Requirement(

@@ -10,15 +10,18 @@ from ds101.text import duration, plain, truncate
 
 MAX_VALUE = 2_000  # In characters. The debugger has the rest.
 LONG_VALUE = 120  # characters
+SHORT_VALUE = 40  # characters
 SMALL_STATE = 7  # A node with at most this many attributes has all of them shown.
 STORED = "storage["
+SAME = "the same as"
 
 
 def state_rows(recording: Recording, focus: Focus, names: Sequence[str]) -> tuple[tuple[str, str], ...]:
     """Return the name and the value of each variable to show, given the attributes that the excerpt mentions."""
     step = focus.step
     rows = [*_skewed_clock(recording, step), *_variables(recording, focus, names)]
-    rows.sort(key=lambda row: len(row[1]) > LONG_VALUE)  # A long value would push the others out of view.
+    # A long value would push the others out of view, and a reference must follow its value.
+    rows.sort(key=lambda row: len(row[1]) > LONG_VALUE or row[1].startswith(SAME))
     if step.event.body and step.trigger:  # It comes last, because the picture has it too.
         rows.append(("timer" if step.event.kind == "fire" else "message", truncate(step.trigger, MAX_VALUE)))
     return tuple((plain(name), plain(value)) for name, value in rows)
@@ -35,9 +38,13 @@ def _variables(recording: Recording, focus: Focus, names: Sequence[str]) -> Iter
         shown += stored
     if len(attributes) <= SMALL_STATE:  # The bug may be that the code forgets one of them.
         shown += attributes
+    first_names: dict[tuple[str | None, ...], str] = {}
     for name in dict.fromkeys(shown):
         if any(values.get(name, ())):
-            yield name, " → ".join(truncate(value or "(not set)", MAX_VALUE) for value in values[name])
+            text = " → ".join(truncate(value or "(not set)", MAX_VALUE) for value in values[name])
+            first = first_names.setdefault(tuple(values[name]), name)
+            # A short value is quicker to read than a reference, and it may be equal by coincidence.
+            yield name, f"{SAME} {first}" if first != name and len(text) > SHORT_VALUE else text
     if uses_storage and not stored:
         yield "storage", "{}"
 
