@@ -137,8 +137,9 @@ from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingReq
 # The checks allow up to 1.5 rounds before the first heartbeat and between two heartbeats, and an average of up to two
 # messages per round to each peer, taken over all the time that the sender is running.
 #
-# A peer's *silence* is the time since its latest heartbeat arrived, or since your own start if none has arrived yet. It
-# keeps growing while you are paused, so you may suspect a peer as soon as you resume, although you do not have to.
+# A peer's *silence* is the time since any heartbeat from it last arrived, even an old one, or since your own start if
+# none has arrived yet. It keeps growing while you are paused, so you may suspect a peer as soon as you resume, although
+# you do not have to.
 #
 # - *Completeness.* Suspect a peer once its silence reaches `TIMEOUT`, at most two rounds late. Keep suspecting it until
 #   its next heartbeat arrives.
