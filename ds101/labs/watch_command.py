@@ -2,7 +2,7 @@
 
 Each check has its own process, so that it can be stopped even in an infinite loop, and imports the student's modules
 again. That process starts before the save, which takes the library's import out of the student's wait.
-After a pass, it goes on with more seeds until the next save.
+After a pass, it continues with more seeds until the next save.
 """
 
 from __future__ import annotations

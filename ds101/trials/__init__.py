@@ -33,7 +33,7 @@ that the search could find.
 - arguments.py      the checks for numbers, lists and functions
 - trial_validation.py  the checks for clients and fault events
 - system_validation.py the checks for a `System`
-- search.py         `first_failure`, which runs trials until one fails
+- search.py         `first_failure`, which runs trials until one fails, and `reproduce_in_simulation`
 - reductions.py     the smaller variants of a trial, and `ShrinkRules`, which says which of them are legal
 - shrink_budget.py  the limits on the time and memory that shrinking takes
 - shrinking.py      `shrink_trial`, which finds a smaller trial with the same failure
@@ -51,14 +51,14 @@ if TYPE_CHECKING:
     from ds101.trials.adversary.availability import available
     from ds101.trials.adversary.generator import Adversary
     from ds101.trials.adversary.service import Service
-    from ds101.trials.counterexample import Counterexample, reproduce_in_simulation
+    from ds101.trials.counterexample import Counterexample
     from ds101.trials.evidence import Evidence
     from ds101.trials.fault_timeline import FaultTimeline
     from ds101.trials.generator import FullTrials, TrialGenerator
     from ds101.trials.handmade_trace import TraceBuilder
     from ds101.trials.ordering import Ordering, shortest_ordering
     from ds101.trials.reductions import ShrinkRules
-    from ds101.trials.search import Found, first_failure
+    from ds101.trials.search import Found, first_failure, reproduce_in_simulation
     from ds101.trials.shrinking import shrink_trial
     from ds101.trials.system import System, Turn
     from ds101.trials.trial import Run, Trial
@@ -108,7 +108,7 @@ __getattr__, __dir__ = lazy_imports(
         "Turn": "system",
         "available": "adversary.availability",
         "first_failure": "search",
-        "reproduce_in_simulation": "counterexample",
+        "reproduce_in_simulation": "search",
         "shortest_ordering": "ordering",
         "shrink_trial": "shrinking",
         "truncate_at_violation": "truncation",

@@ -160,7 +160,7 @@ def _picture(
     bars.append(bar_of(violation.operation, model, look="bad"))
     bars += [bar_of(other, model, look="faint" if other.outcome == "ok" else "") for other in concurrent]
     bars.sort(key=lambda bar: (bar.began, bar.number or 0))
-    on_key = f" on {format_key(violation.key)}" if violation.key is not None else ""
+    on_key = f" on key {format_key(violation.key)}" if violation.key is not None else ""
     omitted = len(violation.order) - len(shown)
     note = f" ({omitted:,} not shown)" if omitted else ""
     return timeline(bars, title=f"No valid order of the operations{on_key}{note}", in_page=in_page)

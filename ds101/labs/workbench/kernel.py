@@ -58,7 +58,7 @@ def plan(request: str) -> JSON:
 
 def update_searches(action: Literal["start", "cancel"], keys: list[str]) -> JSON:
     """Start or cancel searches with more seeds, as the extension asks."""
-    searches = _namespace_of(get_ipython()).searches  # type: ignore[no-untyped-call]
+    searches = _namespace_of(get_ipython()).searches
     (searches.start if action == "start" else searches.cancel)(*keys)
     return JSON({})  # type: ignore[no-untyped-call]
 

@@ -146,5 +146,5 @@ def register_operation(operation: Operation) -> Operation:
     else:
         arguments, reply = (request["from"], request["to"]), outcome == "ok"
         is_result = code in (KEY_DOES_NOT_EXIST, PRECONDITION_FAILED)
-    named = Named(request.type, f"key {request['key']}", arguments)
+    named = Named(request.type, str(request["key"]), arguments)
     return replace(operation, request=named, reply=reply, outcome="ok" if is_result else outcome)

@@ -349,7 +349,7 @@ def test_every_node_of_the_source_must_delete_a_moved_shard():
     assert check_deletion(deletion_run()).verdict is HOLDS
     result = check_deletion(deletion_run("a3"))
     assert result.verdict is BROKEN
-    assert result.headline.endswith("still in the state of a3.")
+    assert result.headline.startswith("The values of shard 0 were still in the state of a3 after")
     assert check_deletion(run_of(WRITE, read("a"))).verdict is INCONCLUSIVE
 
 

@@ -128,7 +128,7 @@ def test_an_ungraded_task_or_one_without_simulations_gets_no_search(name, tmp_pa
 
 @pytest.mark.in_ci("spawn")
 @pytest.mark.parametrize("start_method", ["fork", "spawn"])
-def test_watch_goes_on_after_a_pass_and_a_save_ends_the_search(file, start_method):
+def test_watch_continues_after_a_pass_and_a_save_ends_the_search(file, start_method):
     log = file.with_suffix(".log")
     file.write_text(IMPORTS + rare_server(2), encoding="utf-8")
     arguments = ["check", "lab02", str(file), "--watch", "--only", SAFETY.title]

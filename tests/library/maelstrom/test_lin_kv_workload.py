@@ -50,7 +50,7 @@ def test_an_error_about_the_key_must_be_true(sent, code, expected):
 
 def test_a_stale_read_has_a_picture_and_no_note():
     result = findings("lin-kv", [operation(WRITE), operation(READ, began=1, value=None)])["linearizability"].result
-    assert result.headline.startswith("key 0: c1's read() → None")
+    assert result.headline.startswith("Key '0': c1's read() → None")
     assert "<svg" in result.svg()
     assert not result.note
 
