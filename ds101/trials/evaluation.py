@@ -1,4 +1,4 @@
-"""The calling convention for the checks of trials."""
+"""The calling convention for the checks of trials, and the line that applies one again."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from collections.abc import Callable
 from ds101.checks.result import CheckResult, NothingChecked, holds
 from ds101.errors import Mistake
 from ds101.model.known_names import deferring_unknown_names
+from ds101.replay_line import replay_line
 from ds101.trials.arguments import check_function
 from ds101.trials.handler_errors import explain_error, has_handler_error
-from ds101.trials.trial import Run
+from ds101.trials.trial import Nodes, Run
 from ds101.verdict import Verdict
 
 Check = Callable[[Run], CheckResult | Verdict | bool]
@@ -85,3 +86,9 @@ def same_rule(check: Check, failure: CheckResult) -> Check:
         return answer if answer.rule == failure.rule else holds()
 
     return restricted
+
+
+def replay_line_for(line: str, nodes: Nodes, check: Check, allow_exceptions: bool) -> str:
+    """Return the code that replays an encoded trial and checks it again."""
+    options = {"allow_exceptions": True} if allow_exceptions else {}
+    return replay_line("ds101.trials", "Counterexample.replay", line, nodes, check, **options)
