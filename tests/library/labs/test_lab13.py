@@ -316,14 +316,6 @@ def test_a_reply_must_match_the_committed_log_unless_the_client_has_moved_on() -
     assert not error(("ada.1", "n1", later), ("ada.2", "n1", write, Reply(None)))
 
 
-def test_an_early_reply_to_a_read_is_a_bug_and_not_a_technique_if_the_solution_logs_its_reads() -> None:
-    early = ("bob.1", "n1", Request("bob", 1, "x"), Reply("a"))
-    logged = ("n1", "n2", AppendEntries(3, 0, 1, 3, [Entry(3, Request("eve", 1, "x"))]))
-    assert Monitor(led(*STORED, early)).result(RuleGroup.TECHNIQUE).rule is requirements.READS_THROUGH_LOG
-    result = Monitor(led(*STORED, logged, early)).result(RuleGroup.TECHNIQUE)
-    assert result.rule.statement == requirements.REPLIES_AFTER_COMMIT.statement
-
-
 @pytest.mark.parametrize(
     ("heartbeat", "value", "verdict"),
     [

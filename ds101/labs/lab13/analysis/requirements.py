@@ -133,9 +133,12 @@ REPLIES_AFTER_COMMIT = Requirement(
     "Which event triggers the Reply? If another leader overwrites the entry, can its client receive the result of a "
     "different request?",
 )
+# A bug can break this rule too, and a run does not show which it was. The wording therefore fits both.
 READS_THROUGH_LOG = RuledOut(
-    "In this lab, every read goes through the log, even where a read index or a lease would be safe.",
-    "Treat a read like a write: append it to the log, and send its Reply when you apply that entry.",
+    "This lab rules out answering a read before its own log entry is committed, even where a read index or a lease "
+    "would make that safe.",
+    "Does each read go into the log, like a write? When you apply an entry, do you reply only to the request with its "
+    "client and number? Another leader may have put a different request at the same index.",
 )
 CORRECT_RESULT = Requirement(
     "A Reply has the result of applying each committed request once, in log order.",
