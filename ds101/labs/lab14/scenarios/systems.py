@@ -228,9 +228,10 @@ def _with_all_faults(draw_system: Callable[[Random], System], random: Random) ->
 
 def _persistent(call: Call) -> Call:
     """Let a client keep trying until long after the faults, and leave gaps between its numbers."""
+    assert isinstance(call, RetriedCall)
     request = replace(call.request, number=call.request.number**2)
     # With a short timeout, a slow design would need seconds of retries for each request.
-    return replace(call, request=request, timeout=UNIT / 2, deadline=1.5 * DEADLINE)  # type: ignore[call-arg]
+    return replace(call, request=request, timeout=UNIT / 2, deadline=1.5 * DEADLINE)
 
 
 def one_group_of_processes(random: Random) -> System:
