@@ -242,7 +242,7 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # | `self.set_timer(timer, after=seconds)` | Sets a timer, replacing an equal timer if there is one. |
 # | `self.cancel_timer(timer)` | Cancels a timer. |
 # | `self.storage` | A dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it returns. Values that you read from it are read-only, so copy them before you change them. |
-# | `check("lab02", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. Grading runs as many trials, with another seed. Pass `seeds=20` for 20 times as many simulated runs. |
+# | `check("lab02", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. Grading runs as many trials, with another seed. |
 #
 # You may also define your own messages by subclassing `ds101.Message`. The passengers and the check's own clients
 # ignore them, so your server must work with the given messages alone. A subclass of a given message counts as that

@@ -124,9 +124,6 @@ sold_twice()
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
 # Each task's class inherits from the previous one. **After you change a class, rerun the cells below it.**
-#
-# The check cells are read-only. To try other trials, and more of them, add a new cell and call, for example,
-# `check("lab09", Store, seed=2, size=2)`. The `seed` selects the random trials, and `size` multiplies their number.
 
 # %%
 from ds101 import on

@@ -72,8 +72,9 @@ moving_shard()
 # measured costs. A simulated run must stay below 100,000 message events (sends, deliveries and losses) and 20 MB of
 # messages. A steady timer does not count, but polling more often than every 20 ms makes the check slow.
 #
-# **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. Before you
-# submit, add `seeds=5` to each `check`.
+# **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. After a
+# pass, the workbench tries more seeds, so let that search finish before you submit. In another editor, the card shows a
+# call that tries more seeds.
 
 # %%
 from ds101 import Cluster, Message, NodeError, Simulation, Timer, on
