@@ -38,6 +38,7 @@ from ds101.labs.specification import Effort, find_lab
 from tests.project.compatibility import behavior, record
 from tests.project.compatibility.public import commands, find, parameters
 from tests.project.compatibility.record import (
+    FAILED_SEED,
     GRADERS_COMMENT,
     GRADERS_POINTS,
     LINKED_CODE,
@@ -331,6 +332,16 @@ def test_a_python_file_still_updates_its_notebook_without_a_conflict(recorded: P
     sources = ["".join(cell["source"]) for cell in json.loads(notebook.read_bytes())["cells"]]
     assert "final = 2" in sources
     assert LINKED_CODE not in sources
+    if (recorded / FOLDER).exists():  # The recorded versions show that the notebook's code came from this file.
+        assert not notebook.with_suffix(".replaced.txt").exists()
+
+
+@for_each("failed-seed")
+def test_a_seed_that_failed_in_the_background_is_still_added_to_a_check(recorded: Path, tmp_path, monkeypatch):
+    monkeypatch.delenv(IGNORE_SAVED)
+    shutil.copytree(recorded, tmp_path / FOLDER)
+    lab = find_lab("lab05")
+    assert SavedCounterexamples(lab, tmp_path).failed_seeds(lab.properties) == (FAILED_SEED,)
 
 
 def archived_files(path: Path) -> dict[str, bytes]:

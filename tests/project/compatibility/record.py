@@ -35,10 +35,12 @@ from requirements import chromium_path
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, __version__, on
 from ds101.labs import judge
 from ds101.labs.checking.saved_counterexamples import FOLDER as SAVED_FOLDER
+from ds101.labs.checking.saved_counterexamples import SavedCounterexamples
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.editing.linked_file import create_starter
 from ds101.labs.loading.linked_solution import prepare
 from ds101.labs.loading.submission import parts_in
+from ds101.labs.specification import find_lab
 from tests.project.compatibility.public import commands, describe, public_names
 from tests.project.compatibility.stage_lines import buggy_solution, record_stages
 
@@ -48,6 +50,7 @@ SOLVED = "lab05-logical-clocks"
 # Together, these labs save test cases, interleavings, trials and an adversary's scripts.
 SAVING_LABS = ("lab01", "lab02", "lab06", "lab09", "lab14")
 LINKED_CODE = "draft = 1"
+FAILED_SEED = 7
 WRITTEN_QUESTION = "reflection-telephone"
 GRADER, GRADERS_POINTS, GRADERS_COMMENT = "Łucja", 1.5, '- Name the "second" case; x ≤ y'
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
@@ -210,6 +213,16 @@ def linked_lab(folder: Path) -> None:
     with file.open("a", encoding="utf-8") as stream:
         stream.write(f"\n# %%\n{LINKED_CODE}\n")
     prepare(SOLVED[:5], file)
+    (file.parent / SAVED_FOLDER / ".gitignore").unlink()  # It would keep the file's versions out of the record.
+
+
+def failed_seed(folder: Path) -> None:
+    """Save the file in which a search with more seeds records the seed that failed."""
+    lab = find_lab(SOLVED[:5])
+    with tempfile.TemporaryDirectory() as temporary:
+        SavedCounterexamples(lab, Path(temporary)).add_seed(lab.properties[0], FAILED_SEED)
+        saved = Path(temporary, SAVED_FOLDER)
+        shutil.copytree(saved, folder / "failed-seed", ignore=shutil.ignore_patterns(".gitignore"))
 
 
 def saved_counterexamples(folder: Path) -> None:
@@ -298,6 +311,7 @@ def record(folder: Path) -> None:
     instructor_files(folder)
     solved_notebook(folder)
     linked_lab(folder)
+    failed_seed(folder)
     saved_counterexamples(folder)
     course_folder(folder)
     record_stages(folder)
