@@ -515,7 +515,7 @@ check("lab13", Leader, seed=seed, size=size)
 #
 # Some trials are directed by an *adversary*, which keeps changing the leader and the majority, and then reads the data
 # through other nodes. A pass is evidence, not proof: grading uses other seeds, so it can find a rare bug that this check
-# has missed. After a pass, the workbench tries more seeds to make that less likely.
+# has missed. After a pass, the workbench can try more seeds to make that less likely.
 # </details>
 
 

@@ -73,8 +73,8 @@ moving_shard()
 # messages. A steady timer does not count, but polling more often than every 20 ms makes the check slow.
 #
 # **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. After a
-# pass, the workbench tries more seeds, so let that search finish before you submit. In another editor, the card shows a
-# call that tries more seeds.
+# pass, the bottom of the workbench's panel shows a search with more seeds, or a button that starts one. Let it finish
+# before you submit. Without the workbench, add `seeds=10` to a copy of the check.
 
 # %%
 from ds101 import Cluster, Message, NodeError, Simulation, Timer, on

@@ -163,7 +163,8 @@ def _submission(folder: Path, on_hub: bool) -> Iterator[str]:
     yield (
         "Grading starts a new kernel, which has no names from cells that you deleted or edited. To confirm your points "
         "first, choose *Kernel → Restart Kernel and Run All Cells*, or save the notebook and run `ds101 check` with "
-        "the lab's name, as in `ds101 check lab01`."
+        "the lab's name, as in `ds101 check lab01`. If the panel beside your code says that its search for bugs is not "
+        "finished, wait for it, because a restart ends it."
     )
     preparation = "Answer the lab's questions, and save the notebook."
     if on_hub or os.environ.get("DS101_EXCHANGE"):
