@@ -154,6 +154,8 @@ class Watchdog:
     @gc_paused()
     def _poll(self) -> None:
         frames = sys._current_frames() if self._watched else {}
+        # This frame refers to `frames`. That cycle would keep the variables of every thread alive until a collection.
+        frames.pop(threading.get_ident(), None)
         for thread, guard in list(self._watched.items()):
             with suppress(AttributeError):  # One inconsistent sample must not end the watchdog's thread.
                 if not guard.poll(frames.get(thread)):

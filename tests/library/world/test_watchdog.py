@@ -4,6 +4,7 @@ import re
 import subprocess
 import sys
 import threading
+import weakref
 from contextlib import suppress
 from time import monotonic, sleep
 
@@ -11,7 +12,8 @@ import pytest
 
 from ds101 import Call, Message, Node, NodeError, Simulation, explore, on
 from ds101.errors import HandlerStuck, HandlerTimeout
-from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, handler_timeout
+from ds101.gc_pause import gc_paused
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, handler_timeout, watchdog
 
 pytestmark = pytest.mark.slow
 
@@ -132,6 +134,21 @@ def test_code_after_the_guard_is_never_interrupted():
         with handler_timeout(timeout=POLL_INTERVAL):
             pass
     work_for(4 * POLL_INTERVAL)
+
+
+def test_a_sample_does_not_keep_the_variables_of_a_function_alive():
+    # Python 3.13 prints a `BufferError` if it finds a view of a stream among such garbage.
+    def sampled():
+        variable = threading.Event()
+        sampler = threading.Thread(target=watchdog._poll)
+        sampler.start()
+        sampler.join()
+        return weakref.ref(variable)
+
+    with gc_paused():
+        with handler_timeout():
+            reference = sampled()
+        assert reference() is None
 
 
 PROFILED = """
