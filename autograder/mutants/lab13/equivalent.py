@@ -16,6 +16,7 @@ LEADS_AGAIN = "The leader initializes its replication state again, which is safe
 WAS_CANDIDATE = "A node receives votes only in a term in which it was a candidate."
 NO_EFFECT = "The behavior is the same."
 NO_OP_CONTENT = "The content of the no-op request does not matter."
+LATER_REJECTION = "A reply with a higher term is a rejection, which only makes the old leader back up."
 CLIENT_RETRIES = "A client that receives no reply retries after its timeout."
 
 EQUIVALENT = {  # By solution.
@@ -111,6 +112,7 @@ EQUIVALENT = {  # By solution.
         "`message.last_included_index > self.committed`": IDEMPOTENT,
     },
     "alternative 3": {
+        "Leader.track: without `self.observe(reply.term)`": LATER_REJECTION,
         "Follower.start: `1` for `0`": TERMS_INCREASE,
         "Follower.start: `True` for `False` (2)": "The first election begins one timeout later.",
         "Follower.save_ballot: `self.storage['ballot'] = (term, choice)` one step later": SAME_HANDLER,
