@@ -261,6 +261,8 @@ def test_the_setting_makes_a_lab_an_ordinary_notebook(address, page, clone):
     assert page.request.put(settings, data={"raw": '{"enabled": false}'}).ok
     page.on("dialog", lambda dialog: dialog.accept())
     lab.load()
+    # JupyterLab's own key needs a running kernel, and the toolbar's indicator is idle even before there is one.
+    expect(page.get_by_text("| Idle")).to_be_visible()
     cell = lab.enter("class Server")
     lab.check(SERVER.format(701))
     expect(cell.locator(".jp-OutputArea")).to_contain_text("NameError")
