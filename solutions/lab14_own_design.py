@@ -72,9 +72,8 @@ moving_shard()
 # measured costs. A simulated run must stay below 100,000 message events (sends, deliveries and losses) and 20 MB of
 # messages. A steady timer does not count, but polling more often than every 20 ms makes the check slow.
 #
-# **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. After a
-# pass, the bottom of the workbench's panel shows a search with more seeds, or a button that starts one. Let it finish
-# before you submit. Without the workbench, add `seeds=10` to a copy of the check.
+# **A pass is evidence and not proof.** Grading uses other seeds, so a rare bug can pass here and fail there. Before you
+# submit, let the workbench try more seeds.
 
 # %%
 from ds101 import Cluster, Message, NodeError, Simulation, Timer, on
