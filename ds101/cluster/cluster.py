@@ -121,7 +121,12 @@ class Cluster(World):
     def address(self, node: str) -> tuple[str, int]:
         """Return the address at which a plain socket can reach a node.
 
-        The node reads and writes one JSON object per line.
+        The node reads and writes one JSON object per line. It closes a connection that sends an HTTP request, so that
+        a web page cannot send it messages.
+
+        A client that closes its sending side still receives replies. The node closes that connection after five
+        seconds without a reply, or after one second once there have been as many replies as requests. It keeps at
+        most 128 such connections open.
 
         Args:
             node: The node's name.

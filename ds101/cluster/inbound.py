@@ -2,6 +2,11 @@
 
 A connection from within the cluster starts with the cluster's token, and its messages are trusted. A plain socket may
 send anything. It receives an error reply for invalid input, and it is assigned an address to which any node can reply.
+The exception is a web request, which closes the connection.
+
+A plain socket may *half-close* its connection: it stops sending, but still reads. The node cannot know how many replies
+will follow, and TCP does not distinguish such a client from one that has left. So the connection *lingers* until the
+node has written nothing to it for a while.
 """
 
 from __future__ import annotations
@@ -14,8 +19,12 @@ import msgspec
 from ds101.cluster.frames import Envelope, Lines, TooLongError, decode_envelope, encode_line
 from ds101.cluster.outbound import MAX_QUEUED, OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
+from ds101.processes.web_requests import begins_web_request
 
 EXAMPLE = 'A message is a line such as {"type": "Greet", "body": {"name": "Ada"}}.'
+LINGER_UNANSWERED = 5.0  # seconds; applies while a connection has had fewer replies than requests
+LINGER_ANSWERED = 1.0  # seconds; this is shorter, because a client may be waiting for the end of the stream
+MAX_LINGERING = 128  # Clients that have left must not use up the file descriptors, of which macOS allows 256.
 
 
 class RawMessage(msgspec.Struct):
@@ -36,6 +45,7 @@ class Receiver(Protocol):
     recorder: NodeRecorder
     raw: dict[str, InboundConnection]
     raw_count: int
+    lingering: dict[InboundConnection, asyncio.TimerHandle]
 
     def receive(self, envelope: Envelope, line: bytes, connection: InboundConnection) -> None: ...
 
@@ -49,6 +59,7 @@ class InboundConnection(asyncio.Protocol):
         self._transport: asyncio.Transport | None = None
         self._trusted = False
         self._raw_name = ""
+        self._unanswered = 0  # An estimate, because a reply does not name its request.
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         assert isinstance(transport, asyncio.Transport)
@@ -65,11 +76,33 @@ class InboundConnection(asyncio.Protocol):
         for line in lines:
             if self._trusted:
                 process.receive(decode_envelope(line), line, self)
+            elif begins_web_request(line):
+                self.send_error(f"This port does not accept HTTP requests. {EXAMPLE}")
+                self._close()
+                return
             else:
                 self._receive_raw(line)
 
-    def eof_received(self) -> None:
+    def eof_received(self) -> bool:
+        """Handle a last line without a newline, and return whether the connection stays open for replies."""
         self.data_received(b"\n" * self._lines.unfinished)
+        if not self._raw_name:
+            return False
+        lingering = self._process.lingering
+        if len(lingering) >= MAX_LINGERING:
+            min(lingering, key=lambda connection: (connection._unanswered > 0, lingering[connection].when()))._close()
+        self._linger()
+        return True
+
+    def _linger(self) -> None:
+        """Start or restart the timer that closes the connection."""
+        self._stop_lingering()
+        seconds = LINGER_UNANSWERED if self._unanswered else LINGER_ANSWERED
+        self._process.lingering[self] = asyncio.get_running_loop().call_later(seconds, self._close)
+
+    def _stop_lingering(self) -> None:
+        if timer := self._process.lingering.pop(self, None):
+            timer.cancel()
 
     def _receive_raw(self, line: bytes) -> None:
         """Handle a line from a plain socket, or the token that starts a trusted connection."""
@@ -77,6 +110,7 @@ class InboundConnection(asyncio.Protocol):
         if line == process.outbound.token.encode():
             self._trusted = True
             return
+        self._unanswered += 1
         try:
             plain = decode_raw(line)
             envelope = self._wrap(plain)
@@ -102,6 +136,9 @@ class InboundConnection(asyncio.Protocol):
         if transport is None or transport.is_closing():
             return
         transport.write(data)
+        self._unanswered = max(0, self._unanswered - 1)
+        if self in self._process.lingering:
+            self._linger()
         if transport.get_write_buffer_size() > MAX_QUEUED:
             transport.abort()
 
@@ -110,9 +147,11 @@ class InboundConnection(asyncio.Protocol):
         self.write(msgspec.json.encode({"error": message}) + b"\n")
 
     def _close(self) -> None:
+        self._stop_lingering()
         if self._transport is not None:
             self._transport.close()
 
     def connection_lost(self, _: Exception | None) -> None:
+        self._stop_lingering()
         self._transport = None
         self._process.raw.pop(self._raw_name, None)

@@ -24,6 +24,7 @@ doubler | 42
 - disk.py              an open file that is passed from one incarnation of a process to the next
 - link.py              connections between a program and the processes that it starts
 - authentication.py    the handshake for connections that carry pickles
+- web_requests.py      recognizes the requests that a web page can send to a loopback port
 - event_loop.py        the event loop of nodes, clients and proxies
 - timer_resolution.py  high-resolution timers on Windows
 - output.py            shows the output of processes under the running cell

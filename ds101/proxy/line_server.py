@@ -19,6 +19,7 @@ from pathlib import Path
 from ds101.errors import LaunchError
 from ds101.processes import spawn
 from ds101.processes.link import accept_from_child
+from ds101.processes.web_requests import TLS_HANDSHAKE, begins_web_request
 
 Address = tuple[str, int]
 TIMEOUT = 30.0  # seconds
@@ -27,6 +28,8 @@ KEY = Path(__file__).with_name("experiments.pem")
 
 class LineServer:
     """A server process that replies to each line with `answer(line)`, serving one client at a time.
+
+    It closes a connection that begins with an HTTP request, so that a web page cannot call `answer`.
 
     Args:
         answer: Computes the reply to a line. Neither string includes the newline.
@@ -131,7 +134,15 @@ def _serve(answer: Callable[[str], str], port: int, rendezvous: Address, tls: bo
         listener = context.wrap_socket(listener, server_side=True)
     while True:
         with suppress(OSError), listener.accept()[0] as client:  # If a client disconnects, serve the next one.
-            with client.makefile("rw", encoding="utf-8", newline="\n") as stream:
-                for line in stream:
-                    stream.write(answer(line.rstrip("\n")) + "\n")
-                    stream.flush()
+            _serve_client(answer, client)
+
+
+def _serve_client(answer: Callable[[str], str], client: socket.socket) -> None:
+    with client.makefile("rb") as stream:
+        for number, line in enumerate(stream):
+            # A browser ends its request line with CRLF. A `LineClient` does not, so it may still imitate HTTP.
+            may_be_browser = line.endswith(b"\r\n") or line.startswith(TLS_HANDSHAKE)
+            if number == 0 and may_be_browser and begins_web_request(line):
+                return
+            reply = answer(line.decode().rstrip("\n"))
+            client.sendall((reply + "\n").encode())

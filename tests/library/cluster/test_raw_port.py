@@ -3,13 +3,16 @@
 import json
 import socket
 import subprocess
+from contextlib import suppress
 from random import Random
 
+import psutil
 import pytest
 from cluster_nodes import Echo, Echoed, Open, Parrot
 
-from ds101 import Cluster, NodeError
+from ds101 import Cluster, Node, NodeError, Timer, on
 from ds101.cluster.frames import MAX_BYTES
+from ds101.cluster.inbound import MAX_LINGERING
 
 pytestmark = pytest.mark.cluster
 
@@ -123,7 +126,8 @@ def test_a_plain_sockets_messages_appear_in_the_trace(world, link):
 def test_a_reply_to_a_closed_plain_socket_is_dropped(world):
     with socket.create_connection(world.address("n1"), timeout=TIMEOUT) as gone:
         Line(gone).send(message("Knock"))
-        world.wait_until(lambda: world.state("n1")["knocking"])
+        gone.shutdown(socket.SHUT_WR)
+        assert Line(gone).is_closed_by_the_node()
     sends = len(world.trace.filter(kinds=["send"]))
     assert sends
     world.wait_until(lambda: dropped_replies(world))
@@ -135,6 +139,90 @@ def test_a_reply_to_a_closed_plain_socket_is_dropped(world):
 def dropped_replies(world):
     world.call("n1", Open())
     return [event for event in world.trace if event.kind == "drop" and event.type == "Opened"]
+
+
+# Half-closed connections
+
+
+@pytest.mark.parametrize("ending", [b"\n", b""])
+def test_a_half_closed_socket_gets_all_its_replies_from_another_node(link, ending):
+    request = json.dumps(message("Pass", route=["n2"])).encode()
+    link.send(b"\n".join([request] * 3) + ending)
+    link.link.shutdown(socket.SHUT_WR)
+    assert [json.loads(line)["from"] for line in link.reader] == ["n2"] * 3
+
+
+class Repeat(Timer):
+    client: str
+    left: int
+
+
+class Repeater(Node):
+    @on(Echo)
+    def echo(self, _, client):
+        self.set_timer(Repeat(client, 3), 0.01)
+
+    @on(Repeat)
+    def repeat(self, timer):
+        self.send(timer.client, Echoed(str(timer.left), self.id))
+        if timer.left > 1:
+            self.set_timer(Repeat(timer.client, timer.left - 1), 0.01)
+
+
+def test_a_half_closed_socket_gets_several_late_replies_to_one_request():
+    with Cluster(Repeater, n=1) as world, socket.create_connection(world.address("n1"), timeout=TIMEOUT) as link:
+        line = Line(link)
+        line.send(message("Echo"))
+        link.shutdown(socket.SHUT_WR)
+        assert [json.loads(reply)["body"]["text"] for reply in line.reader] == ["3", "2", "1"]
+
+
+def test_the_connections_of_clients_that_have_left_are_limited_and_then_closed():
+    with Cluster(Parrot, n=1) as world:
+        process = psutil.Process(world.processes["n1"])
+        before = len(process.net_connections())
+        for number in range(2 * MAX_LINGERING):
+            with socket.create_connection(world.address("n1"), timeout=TIMEOUT) as link:
+                if number % 2:
+                    Line(link).send(message("Knock"))  # This gets no reply.
+                Line(link).ask(message("Echo"))
+        world.call("n1", Echo())
+        assert len(process.net_connections()) < before + MAX_LINGERING + 10
+        world.wait_until(
+            lambda: all(link.status != psutil.CONN_CLOSE_WAIT for link in process.net_connections()), timeout=TIMEOUT
+        )
+
+
+# Web requests
+
+FIRST_LINES = {
+    "post": [b"POST / HTTP/1.1"],
+    "custom method": [b"m-search /?a=b HTTP/1.0"],
+    "http2": [b"PRI * HTTP/2.0"],
+    "https": [b"\x16\x03\x01\x02\x00"],
+    "pieces": [b"PO", b"ST / HT", b"TP/1.1"],
+    "long": [b"POST /", b"x" * 2**20, b" HTTP/1.1"],
+    "overlong": [b"POST /", *[b"x" * (MAX_BYTES // 16)] * 16, b" HTTP/1.1"],
+}
+
+
+@pytest.mark.parametrize("case", FIRST_LINES)
+def test_the_body_of_a_web_request_is_not_executed(world, link, case):
+    body = json.dumps(message("Echo", text=case)).encode()
+    with suppress(ConnectionError):
+        for piece in FIRST_LINES[case]:
+            link.send(piece)
+            world.state("n1")  # This lets the node read each piece separately.
+        link.send(b"\r\nHost: n1\r\n\r\n" + body + b"\n" + body)
+        assert "error" in link.receive()
+    with suppress(ConnectionError):
+        link.reader.read()  # This times out unless the node closes the connection.
+    assert world.call("n1", Echo()) == Echoed("", "n1")
+    assert not [event for event in world.trace if event.body.get("text") == case]
+
+
+def test_a_message_may_quote_a_request_line(link):
+    assert link.ask(b'{"type":"Echo","body":{"text":"GET / HTTP/1.1"}}\r\n')["type"] == "Echoed"
 
 
 # Malformed input
@@ -164,7 +252,7 @@ HINT = 'A message is a line such as {"type": "Greet", "body": {"name": "Ada"}}.'
         (b'{"type": "Note", "body": {"number": ' + b"9" * 5000 + b"}}\n", ""),
         (b'{"type": "Echo", "body": ' + b"[" * 100_000 + b"\n", ""),
         (b'{"type": "Echo", "body": ' + b'{"a":' * 5_000 + b"1" + b"}" * 5_000 + b"}\n", ""),
-        (b"GET / HTTP/1.1\r\nHost: n1\r\n\r\n", f"JSON is malformed: invalid character (byte 0). {HINT}"),
+        (b"GET / HTTP/1.1\r\nHost: n1\r\n\r\n", f"This port does not accept HTTP requests. {HINT}"),
     ],
 )
 def test_malformed_input_gets_an_error_reply_and_the_node_survives(world, link, content, expected, capsys):
