@@ -328,10 +328,14 @@ def survives_restart(example: Example) -> None:
     crash_after_first_write(example, "n3", "n2", _request("n3", 4))
     _ask(example, "n4", 3, "it had voted for n1 in term 3 before the crashes", hint=WRITE_ORDER_HINT)
     example.begin()
-    request_vote(example, "n3", "n2", _request("n3", 7))
-    if example.sent(Vote):  # A voter that refuses silently may forget the term.
+    has_voted = bool(request_vote(example, "n3", "n2", _request("n3", 7)))
+    if example.sent(Vote):
         example.restart("n2")
-        _ask(example, "n1", 6, "the request was for term 6 and n2 had seen term 7 before the crash")
+        # Forgetting a term without a vote costs only the point for term monotonicity in task 3.
+        for vote in request_vote(example, "n1", "n2", _request("n1", 6)):
+            if has_voted or vote.message.term != 6:
+                reason = "the request was for term 6 and n2 had seen term 7 before the crash"
+                reject(example, vote, f"n2 voted for n1, although {reason}.")
 
 
 # Task 2

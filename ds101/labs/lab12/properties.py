@@ -169,8 +169,8 @@ FEW_MESSAGES = Requirement(
 )
 def election_timeout(run: Run) -> CheckResult:
     """A node starts an election when it has neither granted a vote nor heard from the leader of its term for one random
-    election timeout: no earlier than the minimum, and no later than twice the maximum. Repeating a vote may reset the
-    timer, but it does not have to.
+    election timeout: no earlier than the minimum, and no later than twice the maximum. Repeating a vote, or receiving
+    a Vote that is not a duplicate, may reset the timer, but neither has to.
     """
     rules = (RuleGroup.TIMES_OUT, RuleGroup.TIMES_OUT_AFTER_LEADING, RuleGroup.RANDOMIZES_TIMEOUT)
     return check_rules(run, *rules)

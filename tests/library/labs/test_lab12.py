@@ -270,6 +270,34 @@ def test_only_the_first_grant_must_reset_the_election_timer(
     assert expected in headline if expected else not headline
 
 
+@pytest.mark.parametrize(("voter", "is_late"), [("n3", False), ("n2", True)], ids=["another voter", "duplicate"])
+def test_only_a_new_answer_may_prolong_an_election(voter: str, is_late: bool) -> None:
+    builder = TraceBuilder(delay=0.0)
+    builder.event("fire", "n1", 0.1)
+    builder.message("n1", "n2", request(3), 0.1)
+    builder.message("n2", "n1", NO, 0.2)
+    builder.message(voter, "n1", NO, 0.3)
+    assert bool(election_timeout.check(run_of(builder, 0.5, students=("n1",))).headline) == is_late
+
+
+@pytest.mark.parametrize("has_voted", [False, True])
+@pytest.mark.parametrize(
+    ("prop", "afterward"),
+    [
+        (election_timeout, 3 * [("n3", "n2", Heartbeat(3)), ("n2", "n3", HeartbeatReply(3))]),
+        (vote_granting, [("n1", "n2", request(3)), ("n2", "n1", YES)]),
+        (lambda run: check_rules(run, RuleGroup.INCREMENTS_TERM), [("n2", "n1", request(4))]),
+    ],
+    ids=["follows", "votes", "campaigns"],
+)
+def test_a_forgotten_term_fails_other_properties_only_if_the_node_voted_in_it(
+    prop: Any, afterward: list[Any], has_voted: bool
+) -> None:
+    events = [("n3", "n2", RequestVote(4, 6, 1)), ("n2", "n3", Vote(4, has_voted)), ("n2",), *afterward]
+    assert headline_of(term_monotonicity, *events, only="n2")
+    assert bool(headline_of(prop, *events, only="n2")) == has_voted
+
+
 # Leader stability and message complexity
 
 
