@@ -1,4 +1,4 @@
-// Keeps the home page current, and leads from it into a chapter.
+// Keeps the home page current.
 //
 // The server generates the page from the notebooks on disk (see ds101/student_copy/server.py). So an update first saves
 // the open chapters and labs, and then reads the page again.
@@ -15,16 +15,13 @@ import { MessageLoop } from "@lumino/messaging";
 import { Signal } from "@lumino/signaling";
 import type { Widget } from "@lumino/widgets";
 import { Saver } from "./saving";
-import { activate as activateCell } from "./sections";
 import { isLab } from "./tasks";
 
 const ID = "ds101-workbench:home";
 const HAS_STARTED = `${ID}:has-started`;
 const PAGE_NAME = /^Home(-\d+)?\.md$/;
 const COURSE_FILE = /^(my-chapters|course|labs)\//;
-const CHAPTER = /^(my-chapters|course)\/\d\d-[^/]*\.ipynb$/;
 const PATH_LINK = 'a[href*="/ds101/path/"]';
-const OPENING_CELLS = 3; // The header, a short text and the code. A later cell would be off the screen.
 const QUIET_MS = 500; // Run All finishes many cells in a row.
 
 type Viewer = Widget & { _monitor?: { timeout: number } };
@@ -105,20 +102,6 @@ function isHomePage(context: DocumentRegistry.Context): boolean {
   return PAGE_NAME.test(context.path) && context.contentsModel?.writable === false;
 }
 
-/** Selects the first code cell of a chapter that has not been run, so that one Shift+Enter starts it. */
-async function selectOpening(tab: NotebookPanel): Promise<void> {
-  await Promise.all([tab.context.ready, tab.revealed]);
-  // A cell that runs before JupyterLab has asked for a kernel is skipped.
-  const session = tab.sessionContext;
-  if (session.hasNoKernel) await new Promise((resolve) => session.kernelChanged.connect(resolve));
-  if (!tab.isVisible) return;
-  const notebook = tab.content;
-  const code = notebook.widgets.filter((cell) => cell.model.type === "code");
-  const hasRun = code.some((cell) => cell.model.toJSON().execution_count);
-  const opening = notebook.widgets.slice(0, OPENING_CELLS).find((cell) => cell === code[0]);
-  if (opening && !hasRun && notebook.activeCellIndex <= 0) activateCell(notebook, opening);
-}
-
 function activate(
   app: JupyterFrontEnd,
   notebooks: INotebookTracker,
@@ -156,13 +139,6 @@ function activate(
       attach(tab as IDocumentWidget).catch(console.warn);
       return new DisposableDelegate(() => undefined);
     },
-  });
-
-  app.commands.commandExecuted.connect(async (_, { id, args, result }) => {
-    if (id !== "rendermime:handle-local-link" || args.id || !CHAPTER.test(String(args.path))) return;
-    await result;
-    const tab = notebooks.find((each) => each.context.path === args.path);
-    if (tab) await selectOpening(tab);
   });
 }
 

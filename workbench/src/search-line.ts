@@ -4,6 +4,7 @@ import { Notification } from "@jupyterlab/apputils";
 import type { Cell } from "@jupyterlab/cells";
 import { type Action, element } from "./panel";
 import type { Report, Reported } from "./searches";
+import { NOTIFICATION_MS } from "./status";
 
 export interface SearchLine {
   text: string;
@@ -16,8 +17,6 @@ export interface SearchActions {
   check(search: Reported): void;
   start(keys: string[]): void;
 }
-
-const NOTIFICATION_MS = 10_000;
 
 function namesOf(tasks: number[]): string {
   const names = [...new Set(tasks)].map((task) => `Task ${task}`);

@@ -1,10 +1,14 @@
-// Follows a link to a heading. JupyterLab alone misses one that is not yet rendered, or that moves as cells appear.
+// Follows a link to a chapter or a heading.
+//
+// JupyterLab alone misses a heading that is not yet rendered, or that moves as cells appear.
 
 import type { Cell } from "@jupyterlab/cells";
-import { type Notebook, NotebookActions } from "@jupyterlab/notebook";
+import { type Notebook, NotebookActions, type NotebookPanel } from "@jupyterlab/notebook";
 import { Scroller } from "./scrolling";
 
 const HEADING = /^#{1,6} +(.+)/gm;
+const CHAPTER = /^(my-chapters|course)\/\d\d-[^/]*\.ipynb$/;
+const OPENING_CELLS = 3; // The header, a short text and the code. A later cell would be off the screen.
 
 const anchorOf = (title: string) => title.replace("¶", "").trim().replace(/ /g, "-");
 
@@ -27,6 +31,20 @@ export function goToSection(notebook: Notebook, fragment: string): void {
   activate(notebook, cell);
   const headings = () => [...cell.node.querySelectorAll("h1, h2, h3, h4, h5, h6")];
   new Scroller(notebook).jumpTo(cell, () => headings().find((each) => anchorOf(each.textContent ?? "") === anchor));
+}
+
+/** Selects the first code cell of a chapter that has not been run, so that one Shift+Enter starts it. */
+export async function selectOpening(tab: NotebookPanel): Promise<void> {
+  if (!CHAPTER.test(tab.context.path)) return;
+  // A cell that runs before JupyterLab has asked for a kernel is skipped.
+  const session = tab.sessionContext;
+  if (session.hasNoKernel) await new Promise((resolve) => session.kernelChanged.connect(resolve));
+  if (!tab.isVisible) return;
+  const notebook = tab.content;
+  const code = notebook.widgets.filter((cell) => cell.model.type === "code");
+  const hasRun = code.some((cell) => cell.model.toJSON().execution_count);
+  const opening = notebook.widgets.slice(0, OPENING_CELLS).find((cell) => cell === code[0]);
+  if (opening && !hasRun && notebook.activeCellIndex <= 0) activate(notebook, opening);
 }
 
 /** Selects and focuses a cell without scrolling to it. */

@@ -13,6 +13,8 @@ export interface Status {
   note?: Note;
 }
 
+export const NOTIFICATION_MS = 10_000;
+
 const WAITING = "Waiting for the kernel, which is starting or running another cell…";
 const BY_HAND = "This run may have used old definitions. Press Shift+Enter to check your answer";
 const STOPPED = "The check was stopped. Press Shift+Enter to check again.";

@@ -1,5 +1,8 @@
 """End-to-end tests of a student's first session: `make start`, the home page, chapter 00 and the first lab."""
 
+import re
+from pathlib import Path
+
 import nbformat
 import pytest
 from jupyterlab_session import all_have_run, choose, saved
@@ -11,12 +14,20 @@ from ds101.widgets import quiz
 
 pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
 
+SLOW_CELL = """import os, time
+print("cell began".upper(), flush=True)
+while not os.path.exists("go"): time.sleep(0.05)
+print("cell ended".upper())"""
+
 
 def test_the_home_page_leads_to_chapter_00_which_runs_from_top_to_bottom(address, page, clone):
     notebook = clone / "my-chapters/00-start-here.ipynb"
     original_cells = nbformat.read(notebook, as_version=4).cells
     assert not any(cell.get("outputs") for cell in original_cells), "saved outputs would reveal the answers"
     page.set_viewport_size({"width": 1366, "height": 768})
+    # JupyterLab's periodic autosave would hide a save that the home page has missed.
+    settings = re.sub(r"/lab[^?]*", "/lab/api/settings/@jupyterlab/docmanager-extension:plugin", address)
+    assert page.request.put(settings, data={"raw": '{"autosaveInterval": 86400}'}).ok
     loads = []
     page.on("load", lambda _: loads.append(page.url))
     page.goto(address)
@@ -30,6 +41,7 @@ def test_the_home_page_leads_to_chapter_00_which_runs_from_top_to_bottom(address
 
     page.get_by_role("tab", name="Home.md").click()
     page.get_by_role("link", name="Continue with Chapter 00").click()  # The student has saved nothing.
+    finish_a_cell_behind_the_home_page(page, notebook)
     choose(page, "Run", "runmenu:run-all")
     cells = saved(page, notebook, all_have_run)
     shown = [output.get("data", {}) for cell in cells for output in cell.outputs]
@@ -50,6 +62,21 @@ def test_a_link_to_a_stop_shows_its_heading_and_selects_its_cell(address, page):
     page.get_by_text("| Idle").wait_for()
     heading = page.locator(".jp-Cell.jp-mod-active").get_by_role("heading", name="Making the decision")
     expect(heading).to_be_in_viewport(timeout=LONG_TIMEOUT * 1000)
+
+
+def finish_a_cell_behind_the_home_page(page: Page, notebook: Path) -> None:
+    """Let a new cell end while the home page is shown. The page must save the notebook again to count that cell."""
+    page.locator('.jp-NotebookPanel [data-jp-item-name="insert"]').click()
+    page.locator(".jp-CodeCell.jp-mod-active .cm-content").click()
+    page.keyboard.insert_text(SLOW_CELL)
+    page.keyboard.press("Shift+Enter")
+    page.locator(".jp-OutputArea", has_text="CELL BEGAN").wait_for()
+    page.get_by_role("tab", name="Home.md").click()
+    wait_until(lambda: b"CELL BEGAN" in notebook.read_bytes(), LONG_TIMEOUT)
+    expect(page.get_by_role("tab", name=notebook.name)).not_to_contain_class("jp-mod-dirty")
+    notebook.with_name("go").touch()
+    wait_until(lambda: b"CELL ENDED" in notebook.read_bytes(), LONG_TIMEOUT)
+    page.get_by_role("tab", name=notebook.name).click()
 
 
 def answer_the_quiz_by_keyboard(page: Page) -> None:

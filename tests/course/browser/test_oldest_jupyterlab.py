@@ -28,9 +28,12 @@ def oldest_version(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     return f"4.{minor}.0"
 
 
-@pytest.mark.parametrize("file", ["test_workbench.py", "test_workbench_chapter.py"])
+@pytest.mark.parametrize(
+    "file",
+    ["test_workbench.py", "test_workbench_chapter.py", "test_workbench_ordinary_cells.py", "test_first_session.py"],
+)
 def test_the_workbench_passes_its_test_in_the_oldest_jupyterlab(file, oldest_version, address, page, clone):
     names = runpy.run_path(str(Path(__file__).with_name(file)))
-    (test,) = [value for name, value in names.items() if name.startswith("test_")]
+    test = next(value for name, value in names.items() if name.startswith("test_"))  # The main test comes first.
     test(address, page, clone)
     assert json.loads(page.locator("#jupyter-config-data").text_content())["appVersion"] == oldest_version

@@ -161,6 +161,13 @@ def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(address, p
     lab.file.write_bytes(original)
     check_total(lab, 703)
     assert eventually(lambda: b"total = 703" in lab.file.read_bytes())
+
+    expect(lab.panel.get_by_role("button", name="Check", exact=True)).to_be_visible()
+    saved(page, lab.file, lambda _: True)  # This waits for the earlier saves, which could also create the file.
+    lab.file.unlink()
+    lab.enter("class Server")
+    check_total(lab, 704)
+    assert eventually(lambda: lab.file.exists() and b"total = 704" in lab.file.read_bytes())
     expect(page.locator(".jp-Dialog")).to_have_count(0)
 
 
