@@ -18,10 +18,14 @@ TEMPORARY_PREFIX = "@py_assert"  # pytest keeps the value of each part of an ass
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
     """Add a section to the report of a failed assertion for each ds101 result in it."""
     report = (yield).get_result()
     if call.excinfo is None or not call.excinfo.errisinstance(AssertionError):
+        return
+    # Shrinking can take seconds, and pytest shows an expected failure only with --xfail-tb. Unlike the xfail marker,
+    # `wasxfail` accounts for conditions, `raises` and --runxfail.
+    if hasattr(report, "wasxfail") and not item.config.getoption("xfail_tb", default=False):
         return
     # pytest indents a message, so the words are compared without the spaces between them.
     message = "".join(str(call.excinfo.value).split())

@@ -187,12 +187,16 @@ def test_unrelated():
 '''
 
 
+def pytest_output(folder, tests, *options):
+    (folder / "test_server.py").write_text(tests, encoding="utf-8")
+    command = [sys.executable, "-m", "pytest", "-q", "-rN", *options, "test_server.py"]
+    environment = os.environ | {"PYTHONIOENCODING": "utf-8"}
+    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, encoding="utf-8").stdout
+
+
 @pytest.mark.subprocess
 def test_pytest_shows_the_whole_report_once_for_each_assertion_on_a_result(tmp_path):
-    (tmp_path / "test_server.py").write_text(FAILING_TESTS, encoding="utf-8")
-    command = [sys.executable, "-m", "pytest", "-q", "-rN", "test_server.py"]
-    environment = os.environ | {"PYTHONIOENCODING": "utf-8"}
-    output = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, encoding="utf-8").stdout
+    output = pytest_output(tmp_path, FAILING_TESTS)
     *explained, unrelated = output.split("_ test_")[1:]
     assert len(explained) == 4, output
     for report in explained:
@@ -204,6 +208,49 @@ def test_pytest_shows_the_whole_report_once_for_each_assertion_on_a_result(tmp_p
         assert report.count("Replay:") == 1 + report.startswith("message")
     assert "Replay:" not in unrelated
     assert "Answering." not in output.partition("FAILURES")[0]
+
+
+EXPECTED_FAILURES = """
+from pathlib import Path
+import pytest
+from ds101.examples.board import Gate, Read, Terminal
+from ds101.trials import System, first_failure
+
+MARKS = {
+    "plain": pytest.mark.xfail,
+    "strict": pytest.mark.xfail(strict=True),
+    "true_condition": pytest.mark.xfail(True, reason="A known bug"),
+    "false_condition": pytest.mark.xfail(False, reason="A known bug"),
+    "same_error": pytest.mark.xfail(raises=AssertionError),
+    "other_error": pytest.mark.xfail(raises=KeyError),
+    "marked_late": (),
+}
+
+@pytest.mark.parametrize("name", [pytest.param(name, marks=mark) for name, mark in MARKS.items()])
+def test_known_bug(name, request):
+    def is_silent(run):
+        if found is not None:
+            Path(f"{name}.shrunk").touch()
+        return not run.sent(Gate)
+
+    if name == "marked_late":
+        request.applymarker(pytest.mark.xfail)
+    found = None
+    found = first_failure(Terminal, is_silent, System(nodes=1, unit=0.1, operations=[lambda turn: Read()]))
+    assert found
+"""
+
+
+@pytest.mark.subprocess
+@pytest.mark.parametrize("options", ["", "--runxfail", "--xfail-tb"])
+def test_pytest_shrinks_a_test_that_is_marked_xfail_only_if_it_shows_the_failure(tmp_path, options):
+    shown = {"false_condition", "other_error"}
+    if options:
+        shown |= {"plain", "strict", "true_condition", "same_error", "marked_late"}
+    output = pytest_output(tmp_path, EXPECTED_FAILURES, *options.split())
+    assert ("7 failed" if options == "--runxfail" else "2 failed, 5 xfailed") in output
+    assert {file.stem for file in tmp_path.glob("*.shrunk")} == shown
+    assert output.count("ds101 report") == len(shown)
 
 
 class Ticker(NeverReads):
