@@ -34,6 +34,9 @@ class Operation:
         outcome: One of "ok", "fail" and "info", or "open" if the operation has not ended.
         reply: The reply message, if the outcome is "ok".
         timed: False if `began` and `ended` only order the operations, because the model checker has no clock.
+        invocation: In a simulation, the time and the number of the event with which the operation began. The checkers
+            use these numbers to order the calls that begin and end at the same instant.
+        completion: The same for the event with which it ended.
     """
 
     client: str
@@ -44,6 +47,8 @@ class Operation:
     outcome: Outcome = "open"
     reply: Any = None
     timed: bool = field(default=True, kw_only=True, compare=False)
+    invocation: tuple[Seconds, int] | None = field(default=None, kw_only=True, compare=False)
+    completion: tuple[Seconds, int] | None = field(default=None, kw_only=True, compare=False)
 
     def __repr__(self) -> str:
         end = "..." if self.ended is None else f"{self.ended:.4f}"
@@ -204,6 +209,7 @@ def requests_in(history: History, kind: type[Any] | UnionType, is_final: Callabl
         answered = [attempt for attempt in (first, *retries) if is_final(attempt.reply)]
         if answered:
             earliest = min(answered, key=lambda attempt: attempt.ended or 0.0)
-            yield replace(first, node=earliest.node, ended=earliest.ended, outcome="ok", reply=earliest.reply)
+            merged = replace(first, node=earliest.node, outcome="ok", reply=earliest.reply)
+            yield replace(merged, ended=earliest.ended, completion=earliest.completion)
         else:
             yield replace(first, ended=None, outcome="info", reply=None)

@@ -24,6 +24,7 @@ What all checks share:
 - plain_steps.py         the columns and numbers of steps that a check gives as plain strings
 - related_events.py      the inputs behind a reply, and the messages that got no answer
 - wrong_reply.py         the message in a trace that carried a rejected reply
+- ties.py                the order of calls that begin and end at the same instant
 - budget.py              the limits on the resources of a search
 
 To check a history, tell a model which messages are reads and which are writes:

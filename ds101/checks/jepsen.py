@@ -29,6 +29,7 @@ from ds101.checks.files.edn import Keyword
 from ds101.checks.files.history_formats import Source, read_text
 from ds101.checks.files.recording import Conventions, Recording
 from ds101.checks.model import Model, ModelCall
+from ds101.checks.ties import break_ties
 from ds101.history import History, Operation
 
 
@@ -84,7 +85,9 @@ def as_edn(history: Iterable[Operation], model: Model) -> str:
 
 
 def _events(history: Iterable[Operation], model: Model) -> Iterator[dict[Keyword, Any]]:
-    operations = sorted(history, key=lambda operation: operation.began)
+    # A file has whole nanoseconds, and a gap of only one could be rounded away.
+    operations = break_ties(history, gap=2e-9, between_clients=True)
+    operations.sort(key=lambda operation: operation.began)
     free: list[int] = []
     process_count = 0
     processes: dict[int, int] = {}

@@ -17,6 +17,7 @@ from ds101.draw.notes import SIZE, Line, note_lines, note_width
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap, Item
 from ds101.draw.text_format import text_width
+from ds101.event import OUTCOMES
 from ds101.text import plain
 
 # Distances in pixels.
@@ -146,6 +147,7 @@ def rows_of(items: Sequence[Item]) -> list[Row]:
             or current.full_width is not None
             or earliest >= len(rows)
             or item.lane in current.lanes
+            or _follows_a_return(item, current)
             or item.at - current.at > (BROADCAST_SECONDS if _are_one_broadcast(item, current) else SAME_ROW_SECONDS)
             or free_ends
             or current.free_ends
@@ -154,6 +156,11 @@ def rows_of(items: Sequence[Item]) -> list[Row]:
         rows[-1].steps.append(item)
         row_of[item.index] = len(rows) - 1
     return rows
+
+
+def _follows_a_return(step: Step, row: Row) -> bool:
+    """Return whether `step` begins a call after one in `row` has ended. In one row, they would look concurrent."""
+    return step.head.kind == "invoke" and any(other.events[-1].kind in OUTCOMES for other in row.steps)
 
 
 def _are_one_broadcast(step: Step, row: Row) -> bool:

@@ -7,6 +7,8 @@ To learn how it works, read the first five files in order.
 - engine.py             the engine that executes the user's commands
 - simulated_network.py  message delivery and network faults
 - simulated_node.py     a single node: receiving, storing, sending, crashing and restarting
+- simulated_clock.py    a node's clock, on which no timer fires early
+- time_rules.py         the rules for timers and calls at one instant, which differ in the labs
 - envelope.py           a message in flight
 - node_network.py       the network interface that a node uses
 - message_decoder.py    the decoding of messages, and its caches

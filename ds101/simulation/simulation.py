@@ -32,6 +32,7 @@ from ds101.model.arguments import check_function, check_seconds
 from ds101.model.node import Node
 from ds101.simulation.replayable_engine import ReplayableEngine
 from ds101.simulation.storm_limits import StormLimits
+from ds101.simulation.time_rules import current_rules
 from ds101.units import Seconds
 from ds101.world import World
 from ds101.world.effects import interval
@@ -67,6 +68,9 @@ class Simulation(World):
         most_events: The number of events after which a method that waits raises `MessageStorm`. By default, only a
             long chain of zero-delay timers or messages raises it, because virtual time would never advance.
         most_bytes: The total size of messages after which a method that waits raises `TooMuchSentError`.
+        strict_timers: True to make `self.now()` in a timer's handler a nanosecond later than the timer's deadline, so
+            that `self.now() > deadline` holds, as it does on real processes and in the labs' checks. By default, the
+            reading may equal the deadline. It is never earlier.
 
     Raises:
         Mistake: If an argument is invalid.
@@ -85,14 +89,20 @@ class Simulation(World):
         watch: bool | Sequence[str] = False,
         most_events: int | None = None,
         most_bytes: int | None = None,
+        strict_timers: bool = False,
     ) -> None:
         self.seed = seed
         classes = classes_by_name(nodes, n, MAX_NODES, "simulation")
-        self._recreate: partial[Any] = partial(Simulation, classes, seed=seed, latency=latency, watch=watch)
+        rules = current_rules.get()
+        if strict_timers:
+            rules = rules._replace(strict_timers=True)
+        self._recreate: partial[Any] = partial(
+            Simulation, classes, seed=seed, latency=latency, watch=watch, strict_timers=rules.strict_timers
+        )
         latency_range = interval(latency)
         self._watched = watched_names(watch, classes.values())
         limits = StormLimits(most_events, most_bytes)
-        self._simulated = ReplayableEngine(classes, seed, latency_range, trace_limit, self._watched, limits)
+        self._simulated = ReplayableEngine(classes, seed, latency_range, trace_limit, self._watched, limits, rules)
         self._engine = self._simulated  # `World` knows this object only as an `Engine`.
         self._simulated.start()
         self._engine.check()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import accumulate
+from itertools import accumulate, chain, islice
 
 from ds101.checks.fields import format_key, key_prefix
 from ds101.checks.linearizability.first_violation import FirstViolation, find_first_violation, violation_at
@@ -13,6 +13,7 @@ from ds101.checks.linearizability.operations import Item
 from ds101.checks.linearizability.search import Search
 from ds101.checks.model import Model
 from ds101.checks.result import CheckResult, broken
+from ds101.checks.ties import break_ties
 from ds101.draw.picture import Picture
 from ds101.draw.row import PREFORMATTED, Row
 from ds101.draw.timeline import Bar, clock, timeline
@@ -47,8 +48,12 @@ def explain_impossible_read(read: ImpossibleRead, search: Search, model: Model, 
         violation = violation_at(read.item, search.items, model, read.key, real_time=real_time)
     result = _explain(violation, search.items, model, real_time=real_time, cause=read.explanation)
     # A refusal that returns after the read becomes the first violation, although the read is what exposes it.
-    is_earlier = (violation.operation.ended or 0.0) < read.item.ended
+    is_earlier = _item_of(violation, search.items).ended < read.item.ended
     return result if is_earlier else replace(result, hint=read.hint)
+
+
+def _item_of(violation: FirstViolation, items: Sequence[Item]) -> Item:
+    return next(item for item in items if item.operation is violation.operation)
 
 
 def _explain(
@@ -98,7 +103,8 @@ def _reason(violation: FirstViolation, model: Model, *, real_time: bool) -> str:
     blocker = _blocker(violation)
     if blocker is None:
         return f"After the preceding operations, {state}. Placing it there leaves another operation with no position."
-    had_ended = blocker.outcome == "ok" and blocker.ended is not None and blocker.ended < violation.operation.began
+    earlier, later = break_ties([blocker, violation.operation])
+    had_ended = earlier.outcome == "ok" and earlier.ended is not None and earlier.ended < later.began
     detail = ", which ended before it began" if had_ended and real_time else ""
     return (
         f"It would have to come before {format_operation(blocker, model)}{detail}. "
@@ -155,9 +161,12 @@ def _picture(
     real_time: bool,
     in_page: bool,
 ) -> Picture:
-    points = linearization_points(violation.order) if real_time else [None] * len(violation.order)
-    bars = [bar_of(violation.order[index], model, number=index + 1, moment=points[index]) for index in shown]
-    bars.append(bar_of(violation.operation, model, look="bad"))
+    culprit, *others = break_ties([violation.operation, *violation.order, *concurrent], between_clients=True)
+    order = others[: len(violation.order)]
+    concurrent = others[len(order) :]
+    points = linearization_points(order) if real_time else [None] * len(order)
+    bars = [bar_of(order[index], model, number=index + 1, moment=points[index]) for index in shown]
+    bars.append(bar_of(culprit, model, look="bad"))
     bars += [bar_of(other, model, look="faint" if other.outcome == "ok" else "") for other in concurrent]
     bars.sort(key=lambda bar: (bar.began, bar.number or 0))
     on_key = f" on key {format_key(violation.key)}" if violation.key is not None else ""
@@ -185,8 +194,18 @@ def bar_of(
     )
 
 
+def bars_before_violation(operations: Sequence[Operation], model: Model) -> list[Bar]:
+    """Return a numbered bar for each operation but the last, whose bar is marked as invalid."""
+    *earlier, culprit = break_ties(operations, between_clients=True)
+    bars = [bar_of(operation, model, number=number) for number, operation in enumerate(earlier, start=1)]
+    return [*bars, bar_of(culprit, model, look="bad")]
+
+
 def witness_picture(orders: Iterable[Sequence[Operation]], model: Model, *, in_page: bool) -> Picture:
     """Draw the valid orders of all keys on one timeline, numbering the operations by linearization point."""
+    orders = list(orders)
+    operations = iter(break_ties(chain.from_iterable(orders), between_clients=True))
+    orders = [list(islice(operations, len(order))) for order in orders]
     placed = [pair for order in orders for pair in zip(linearization_points(order), order, strict=True)]
     placed.sort(key=lambda pair: pair[0])
     bars = [
@@ -223,10 +242,11 @@ def _concurrent_operations(items: Sequence[Item], violation: FirstViolation, sho
     """Return a few operations that overlap the violating one and are not in the order."""
     culprit, placed = violation.operation, {id(operation) for operation in violation.order}
     since = min([violation.order[position].began for position in shown], default=culprit.began)
+    interval = _item_of(violation, items)
     concurrent = []
     for item in items:
         operation = item.operation
-        overlaps = operation.began <= (culprit.ended or culprit.began) and item.ended >= culprit.began
+        overlaps = item.began <= interval.ended and item.ended >= interval.began
         if operation is not culprit and id(operation) not in placed and overlaps and operation.began >= since:
             concurrent.append(operation)
     return concurrent[:MAX_CONCURRENT]

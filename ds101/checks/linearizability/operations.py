@@ -9,6 +9,7 @@ from typing import Any, get_args
 
 from ds101.checks.fields import format_value
 from ds101.checks.model import Model
+from ds101.checks.ties import break_ties
 from ds101.checks.unknown import UNKNOWN
 from ds101.checks.values import hashable
 from ds101.errors import Mistake
@@ -21,7 +22,10 @@ OUTCOMES = get_args(Outcome)
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Item:
-    """An operation in the model's terms. It must be placed if it is `completed`, and is optional otherwise."""
+    """An operation in the model's terms. It must be placed if it is `completed`, and is optional otherwise.
+
+    Its times are those from `break_ties`, so compare them only with those of other items.
+    """
 
     operation: Operation
     request: Any
@@ -58,7 +62,8 @@ def items_of(history: Iterable[Operation], model: Model) -> list[Item]:
     if isinstance(model, type | str) or not hasattr(model, "translate"):
         raise Mistake(f"The model must be an instance such as Register(read=Get, write=Put), not {model!r}.")
     items = []
-    for operation in history:
+    operations = list(history)
+    for operation, ordered in zip(operations, break_ties(operations), strict=True):
         completed = operation.outcome == "ok"
         if operation.outcome == "fail":
             continue
@@ -66,8 +71,8 @@ def items_of(history: Iterable[Operation], model: Model) -> list[Item]:
             raise Mistake(f"{operation!r} has a reply, so it needs an end time that is not before its start time.")
         call = model.translate(operation if completed else replace(operation, reply=UNKNOWN))
         if call is not None:
-            ended = operation.ended if completed and operation.ended is not None else float("inf")
-            items.append(Item(operation, call.request, call.reply, completed, operation.began, ended))
+            ended = ordered.ended if completed and ordered.ended is not None else float("inf")
+            items.append(Item(operation, call.request, call.reply, completed, ordered.began, ended))
     items.sort(key=lambda item: item.began)  # The sort is stable, so ties keep their order in the history.
     return items
 

@@ -19,6 +19,7 @@ from math import inf
 from typing import Any, Literal, NamedTuple
 
 from ds101.checks.fields import Named, format_key, format_value, hashable
+from ds101.checks.ties import break_ties
 from ds101.errors import Mistake
 from ds101.history import Operation
 from ds101.text import plain, truncate
@@ -128,7 +129,7 @@ def transactions_of(history: Iterable[Operation]) -> list[Transaction]:
         Mistake: An operation is not a well-formed transaction.
     """
     transactions = []
-    for number, operation in enumerate(history, start=1):
+    for number, operation in enumerate(break_ties(history), start=1):
         try:
             transactions.append(_transaction(operation))
         except Mistake as error:

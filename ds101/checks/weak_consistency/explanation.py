@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ds101.checks.linearizability.explanation import bar_of, columns, format_interval, format_operation
+from ds101.checks.linearizability.explanation import bars_before_violation, columns, format_interval, format_operation
 from ds101.checks.linearizability.product import ProductModel
 from ds101.checks.model import Model
 from ds101.checks.result import CheckResult, broken
@@ -27,8 +27,7 @@ def explain_cycle(accesses: Accesses, cycle: Contradiction, model: Model) -> Che
         rows.append((marker, operation.client, model.label(operation), format_interval(operation), reason))
 
     def draw(in_page: bool) -> Picture:
-        bars = [bar_of(operation, model, number=number) for number, operation in enumerate(operations[:-1], start=1)]
-        bars.append(bar_of(operations[-1], model, look="bad"))
+        bars = bars_before_violation(operations, model)
         return timeline(sorted(bars, key=lambda bar: bar.began), title="Contradictory operations", in_page=in_page)
 
     return broken(_headline(accesses, cycle, model), columns(rows), tuple(operations), draw, about=reversed(operations))

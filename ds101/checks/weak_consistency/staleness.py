@@ -21,7 +21,7 @@ from dataclasses import dataclass, replace
 from itertools import accumulate
 
 from ds101.checks.budget import check_bound
-from ds101.checks.linearizability.explanation import bar_of, format_operation
+from ds101.checks.linearizability.explanation import bars_before_violation, format_operation
 from ds101.checks.linearizability.impossible_reads import find_impossible_read
 from ds101.checks.linearizability.operations import by_key, items_of, operations_of
 from ds101.checks.model import Model
@@ -147,6 +147,8 @@ def fresh(
         return replace(nothing_checked("no read returned a result"), evidence=measured)
     if seconds == versions == float("inf"):
         return replace(nothing_checked("there is no bound. Pass seconds, versions or both"), evidence=measured)
+    if seconds == 0:
+        versions = 0  # In a simulation, a read can follow a write without any time passing.
     too_stale = [lag for lag in measured.lags if lag.seconds > seconds or lag.versions > versions]
     if not too_stale:
         return holds(repr(measured)[10:-1], measured)
@@ -163,8 +165,7 @@ def fresh(
 
 def _picture(lag: Lag, model: Model, in_page: bool) -> Picture:
     writes = [write for write in (lag.source, lag.overwritten_by) if write is not None]
-    bars = [bar_of(write, model, number=number) for number, write in enumerate(writes, start=1)]
-    return timeline([*bars, bar_of(lag.read, model, look="bad")], title="A stale read", in_page=in_page)
+    return timeline(bars_before_violation([*writes, lag.read], model), title="A stale read", in_page=in_page)
 
 
 def _lags(accesses: Accesses) -> Iterable[Lag]:
@@ -177,8 +178,9 @@ def _lags(accesses: Accesses) -> Iterable[Lag]:
         if first is None:
             yield Lag(item.operation, origin)
         else:
-            overwriter = accesses.items[first]
-            yield Lag(item.operation, origin, item.began - overwriter.ended, newer, overwriter.operation)
+            overwriter = accesses.items[first].operation
+            seconds = item.operation.began - (overwriter.ended or 0.0)
+            yield Lag(item.operation, origin, seconds, newer, overwriter)
 
 
 class _Writes:

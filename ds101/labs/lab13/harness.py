@@ -146,6 +146,7 @@ class Responder(SimulatedNode):
                 break
             due = self._pending.pop(key)
             self.clock.skew(due.at - present, 1.0)
+            self.clock.finish_countdown(due.countdown)
             self._handle(due.timer)
             if any(sent.type == RequestVote.__name__ for sent in self._sent):
                 self._start_long_ago(max_timers=fired)
@@ -168,7 +169,7 @@ class Responder(SimulatedNode):
         pass
 
     def start_timer(self, key: TimerKey, timer: Timer, seconds: Seconds) -> None:
-        self._pending[key] = ArmedTimer(timer, self.now() + seconds, cause=0)
+        self._pending[key] = ArmedTimer(timer, self.now() + seconds, 0, self.clock.begin_countdown(seconds))
 
     def stop_timer(self, key: TimerKey) -> None:
         self._pending.pop(key, None)

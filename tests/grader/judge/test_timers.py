@@ -1,4 +1,4 @@
-"""The judge holds a check whose time a steady timer has used up, but not one whose timers multiply."""
+"""How the judge grades timers: those that poll, those that multiply, and those that are confirmed on the clock."""
 
 from contextlib import suppress
 from threading import Event
@@ -11,6 +11,7 @@ from autograder.judge import scoring
 from autograder.judge.errors import ProtocolError
 from autograder.judge.solution import read_solution
 from autograder.judge.time_limit import OutOfTime, time_limit
+from autograder.mutants import listed
 from ds101.labs.checking.export_solution import MIME, serialize_solution
 from ds101.labs.stages.event_limits import LabLimits
 
@@ -50,3 +51,15 @@ def test_timers_that_multiply_get_a_final_zero(monkeypatch):
     grade = graded(DOUBLING)
     assert (grade.points, grade.reason) == (0, "")
     assert "keep multiplying" in grade.text
+
+
+def test_a_lock_service_that_confirms_an_expiry_on_its_clock_gets_full_points(grade_parts):
+    grant = "        self.send(client, Granted("
+    expiry = "        self.next_turn()\n\n    def next_turn"
+    edits = {
+        grant: f"        self.deadline = self.now() + self.LEASE\n{grant}",
+        expiry: f'        if self.holder == "unknown" or self.now() > self.deadline:\n    {expiry}',
+    }
+    parts = {part.__name__: part for part in listed("lab06", "confirms the expiry", edits).parts()}
+    grade = grade_parts("lab06", parts["LockService"], few_trials=True)
+    assert grade.points == grade.max_points, grade.text
