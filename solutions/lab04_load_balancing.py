@@ -132,7 +132,8 @@ dead_backend()
 # from ds101 import Simulation
 # from ds101.labs.lab04.harness import Backend
 #
-# world = Simulation({"n1": Balancer, "n2": Backend, "n3": Backend})  # The balancer must be n1.
+# nodes = {"n1": Balancer, "n2": Backend, "n3": Backend}  # The balancer must be n1.
+# world = Simulation(nodes, strict_timers=True)
 # world.crash("n2")
 # world.wait(0.6)  # After five periods, n2 is dead.
 # print(world.call("n1", Request(1, "menu")))  # Response(value='menu from n3')

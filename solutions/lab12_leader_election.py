@@ -395,15 +395,17 @@ check("lab12", Candidate, seed=seed, size=size)
 # - *Election safety.* No two nodes send heartbeats in the same term.
 # - *Term monotonicity.* A node adopts a higher term from a `RequestVote` or a `Heartbeat`. Afterward, it sends no
 #   message with a lower term, except to repeat a vote. Once a node has sent a term, this holds even across a crash.
-#   A new election increases the term by exactly one.
+#   A new election increases the term by exactly one. If a crash makes a node forget a term in which it has not voted,
+#   only this property fails.
 #
 # The remaining properties concern timing and cost:
 #
 # - *Election timeout.* A follower or a candidate starts an election when one election timeout has passed since it
 #   started, began its last election, granted a vote, or heard from the leader of its term. It must not start before the
-#   minimum timeout, or later than twice the maximum. Each timeout is drawn at random. Repeating a vote or receiving a
-#   higher term may reset the timer, but neither has to. Otherwise, refusing a vote or receiving a stale heartbeat must
-#   not reset it. A leader that steps down needs its election timer again.
+#   minimum timeout, or later than twice the maximum. Each timeout is drawn at random. The node may also reset the
+#   timer when it repeats a vote, receives a higher term, or receives a `Vote` that is not a duplicate. Otherwise,
+#   refusing a vote or receiving a stale heartbeat or a duplicated `Vote` must not reset it. A leader that steps down
+#   needs its election timer again.
 # - *Leader stability.* Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every
 #   running node, and the term no longer changes. This assumes that a majority is running and that messages take less
 #   than a tenth of the minimum timeout. At all times, nodes grant and count votes as in tasks 1 and 2, and a leader
@@ -489,7 +491,7 @@ check("lab12", Raft, seed=seed, size=size)
 # %% tags=["raises-exception"]
 view = None
 try:
-    simulation = Simulation(Raft, n=5, seed=1, latency=(0.004, 0.006))
+    simulation = Simulation(Raft, n=5, seed=1, latency=(0.004, 0.006), strict_timers=True)
     simulation.wait_until(lambda: reigns(simulation.trace))
     simulation.wait(0.02)
     view = simulation.live()

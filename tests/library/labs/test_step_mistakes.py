@@ -230,7 +230,6 @@ MISTAKES = {
         slow("follows_terms", "grants stale requests", "seen term 7"),
         slow("compares_logs", "requires both term and length", "n3 sent Vote with granted=False"),
         slow("survives_restart", "stores in two writes", "before the crashes"),
-        slow("survives_restart", {lab12.ADOPT: "            self.term, self.voted_for = term, None\n"}, "seen term 7"),
         slow("campaigns", "own vote not stored (free-running timer)", "voted for itself"),
         slow("resets_timer", "refusing resets the timer", "had to refuse"),
         slow("wins", "accepts half of the votes", "before 3 of the 4"),
