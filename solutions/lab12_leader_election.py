@@ -491,7 +491,13 @@ check("lab12", Raft, seed=seed, size=size)
 # %% tags=["raises-exception"]
 view = None
 try:
-    simulation = Simulation(Raft, n=5, seed=1, latency=(0.004, 0.006), strict_timers=True)
+    simulation = Simulation(
+        Raft,
+        n=5,
+        seed=1,
+        latency=(0.004, 0.006),
+        strict_timers=True,
+    )
     simulation.wait_until(lambda: reigns(simulation.trace))
     simulation.wait(0.02)
     view = simulation.live()

@@ -720,7 +720,13 @@ check("lab13", CompactStore, seed=seed, size=size)
 # %% tags=["raises-exception"]
 view = None
 try:
-    simulation = Simulation(Store, n=5, seed=1, latency=(0.004, 0.006), strict_timers=True)
+    simulation = Simulation(
+        Store,
+        n=5,
+        seed=1,
+        latency=(0.004, 0.006),
+        strict_timers=True,
+    )
     isolated = ask(simulation, Request("ada", 1, "C12", "ada"))
     others = [node for node in simulation.nodes if node != isolated]
     simulation.partition([isolated], others)
