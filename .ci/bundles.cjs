@@ -13,6 +13,7 @@ const ENTRY_POINTS = {
   "autograder/grading/reports/answers.js": { outfile: "autograder/grading/reports/answers.bundle.js" },
   "ds101/debugger/web/debugger.css": {},
   "ds101/debugger/web/debugger.js": AS_EXTENSION,
+  "ds101/labs/operating/web/panel.js": WITH_EXPORTS,
   "ds101/labs/reports/card/web/card.css": {},
   "ds101/labs/reports/card/web/card.js": {},
   "ds101/live/web/live.js": WITH_EXPORTS,

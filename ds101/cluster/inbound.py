@@ -41,6 +41,7 @@ class Receiver(Protocol):
     """The parts of a node process that an incoming connection uses."""
 
     id: str
+    accepts_plain_sockets: bool
     outbound: OutboundConnections
     recorder: NodeRecorder
     raw: dict[str, InboundConnection]
@@ -76,6 +77,12 @@ class InboundConnection(asyncio.Protocol):
         for line in lines:
             if self._trusted:
                 process.receive(decode_envelope(line), line, self)
+            elif line == process.outbound.token.encode():
+                self._trusted = True
+            elif not process.accepts_plain_sockets:
+                self.send_error("This node serves only its own cluster. Use the curl command that its panel shows.")
+                self._close()
+                return
             elif begins_web_request(line):
                 self.send_error(f"This port does not accept HTTP requests. {EXAMPLE}")
                 self._close()
@@ -105,11 +112,8 @@ class InboundConnection(asyncio.Protocol):
             timer.cancel()
 
     def _receive_raw(self, line: bytes) -> None:
-        """Handle a line from a plain socket, or the token that starts a trusted connection."""
+        """Handle a line from a plain socket."""
         process = self._process
-        if line == process.outbound.token.encode():
-            self._trusted = True
-            return
         self._unanswered += 1
         try:
             plain = decode_raw(line)

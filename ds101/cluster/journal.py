@@ -21,6 +21,11 @@ class Journal:
         self._file = disk if isinstance(disk, int) else os.open(disk, os.O_RDWR | getattr(os, "O_BINARY", 0))
         self._end = 0
 
+    @property
+    def size(self) -> int:
+        """The length of the file in bytes."""
+        return self._end
+
     def read(self) -> dict[str, bytes]:
         """Replay the log, and return the latest value of each key."""
         saved: dict[str, bytes] = {}

@@ -24,6 +24,7 @@ class Reports:
     def __init__(self, cluster: ClusterState) -> None:
         self._cluster = cluster
         self.unexpected_exits: list[str] = []  # nodes whose process ended although no fault was injected
+        self.stored_bytes = dict.fromkeys(cluster.nodes, 0)  # only a `PrivateNodeProcess` reports this
 
     def receive(self, member: Member, kind: str, arguments: list[Any]) -> None:
         """Dispatch a node's report to its handler."""
@@ -47,6 +48,9 @@ class Reports:
 
     def _on_unhandled(self, _: Member, crash: dict[str, Any]) -> None:
         self._cluster.pending_errors.add(node_error(msgspec.convert(crash, Crash)))
+
+    def _on_stored(self, member: Member, size: int) -> None:
+        self.stored_bytes[member.id] = size
 
     def _on_targeted_drop(self, _: Member, type_name: str, src: str, dst: str) -> None:
         self._cluster.message_dropped(type_name, src, dst)

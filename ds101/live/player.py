@@ -128,7 +128,12 @@ def viewer(
     extend = f'(() => {{\n{extension}\nif (typeof extend === "function") return extend;\n}})()'
     options = f"{{style: {json.dumps(style)}, extend: {extend}}}"
     version = f"v{zlib.crc32((script + options).encode()):08x}"
-    return version, LOADER % _packed(f"(() => {{{script}bundle.startPlayers({version!r}, {options})}})();")
+    return version, script_loader(f"{script}bundle.startPlayers({version!r}, {options})")
+
+
+def script_loader(script: str) -> str:
+    """Return a compressed script that runs another in a scope of its own."""
+    return LOADER % _packed(f"(() => {{{script}}})();")
 
 
 def scene_module() -> str:

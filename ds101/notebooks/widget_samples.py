@@ -74,6 +74,11 @@ card = model.Card(
 )
 footer = model.Footer("x", properties, "x", sections)
 pages["card"] = html_layout.card_html(card, reveal=True) + html_layout.footer_html(footer)
+
+from ds101.labs.lab00.services import Museum
+from ds101.labs.operating.panel import Panel
+
+pages["service"] = Panel(Museum, [SampleStore]).html("live", "x")
 """
 # These widgets share one script, so only their markup tells them apart.
 MARKERS = {"prediction": "data-legend", "quiz": "data-why=", "knob": "&quot;range&quot;", "cut": "ds101-cut&quot;"}

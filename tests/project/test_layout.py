@@ -43,6 +43,7 @@ ANATOMY = {
     "warm_up": 1,
     "lab": 2,
     "pictures": 2,
+    "services": 2,
     "ladder": 3,
     "properties": 3,
     "stages": 4,

@@ -12,11 +12,11 @@ import json
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from traceback import walk_tb
 from types import FunctionType
@@ -53,6 +53,24 @@ def old_code_warning(solution: Iterable[Any]) -> str:
         if not CODE_IS_CURRENT.get() and (history := watch_cells()):
             return next(history.warnings(solution), "")
     return ""
+
+
+def watch_edits(solution: Iterable[Any]) -> Callable[[], str]:
+    """Return a function that names a definition of the solution once another version of it has been run or saved."""
+    history = watch_cells()
+    if history is None:
+        return str
+    original: dict[str, _Attempt] = {}
+    with suppress(Exception):  # A solution can have any design.
+        original = history.attempts_behind(solution)
+
+    @lru_cache(maxsize=1)
+    def edited_name(saved_at: int | None, _: int) -> str:
+        with suppress(Exception):  # The saved notebook can be damaged.
+            return next(history.edits_since(original, saved_at), "")
+        return ""
+
+    return lambda: edited_name(_saved_at(), history.runs)
 
 
 def watch_cells() -> _History | None:
@@ -96,6 +114,7 @@ class _History:
         self._namespace = namespace
         self._latest: dict[str, _Attempt] = {}
         self._running = _Attempt(None, {}, None)
+        self.runs = 0
 
     def begin(self, source: str, cell_id: str | None = None) -> None:
         """Record a cell before it runs, because it may both define a solution and check it."""
@@ -107,6 +126,7 @@ class _History:
                     attempt.earlier_names.append(name)
         self._latest |= dict.fromkeys(attempt.definitions, attempt)
         self._running = attempt
+        self.runs += 1
 
     def end(self, result: Any) -> None:
         """Record the definitions that a cell did not reach. A canceled cell has no `ExecutionResult`."""
@@ -127,7 +147,7 @@ class _History:
 
     def warnings(self, solution: Iterable[Any]) -> Iterator[str]:
         """Yield the warnings about failed cells, and then those about the saved notebook."""
-        attempts = {name: self._latest[name] for name in self._names_in(solution) if name in self._latest}
+        attempts = self.attempts_behind(solution)
         for name, attempt in attempts.items():
             # A command such as `%run` may have replaced the value since.
             if name in attempt.old_values and attempt.old_values[name] is self._namespace.get(name):
@@ -137,7 +157,21 @@ class _History:
         saved_at = _saved_at()
         ran = {name: attempt.definitions[name] for name, attempt in attempts.items() if attempt.saved_at != saved_at}
         if ran:
-            yield from _saved_edits(ran)
+            yield from (template.format(name=name) for name, template in _saved_edits(ran))
+
+    def attempts_behind(self, solution: Iterable[Any]) -> dict[str, _Attempt]:
+        """Return the latest attempt to define each name that a solution uses."""
+        return {name: self._latest[name] for name in self._names_in(solution) if name in self._latest}
+
+    def edits_since(self, attempts: dict[str, _Attempt], saved_at: int | None) -> Iterator[str]:
+        """Yield each name that has another definition than in these attempts. A mere rerun of its cell is no edit."""
+        for name, attempt in attempts.items():
+            old = attempt.definitions[name]
+            new = self._latest.get(name, attempt).definitions[name]
+            if old is None or new is None or (not isinstance(old, IMPORTS) and ast.dump(old) != ast.dump(new)):
+                yield name
+        ran = {name: attempt.definitions[name] for name, attempt in attempts.items() if attempt.saved_at != saved_at}
+        yield from (name for name, _ in _saved_edits(ran))
 
     def _names_in(self, solution: Iterable[Any]) -> Iterator[str]:
         """Yield the global names of a solution's classes and functions, and of everything that they use."""
@@ -170,8 +204,8 @@ def _history_of(shell: Any) -> _History:
     return history
 
 
-def _saved_edits(ran: Definitions) -> Iterator[str]:
-    """Yield a warning for each definition that differs in the saved notebook, apart from comments and formatting."""
+def _saved_edits(ran: Definitions) -> Iterator[tuple[str, str]]:
+    """Yield the name and the warning of each definition whose code, and not only its layout, differs in the file."""
     code: list[Definitions] = []
     text: list[Definitions] = []
     for cell in json.loads(_notebook().read_bytes())["cells"]:
@@ -184,9 +218,9 @@ def _saved_edits(ran: Definitions) -> Iterator[str]:
         if ast.dump(statement) in map(ast.dump, filter(None, versions)):
             continue
         if any(cell.get(name) for cell in text):  # An example within prose has no statement.
-            yield NOT_CODE.format(name=name)
+            yield name, NOT_CODE
         elif versions:
-            yield NOT_RUN.format(name=name)
+            yield name, NOT_RUN
 
 
 def _notebook() -> Path:

@@ -64,10 +64,13 @@ class Loader:
         """Return a loader that runs the same cells from the beginning, in a new namespace."""
         return Loader(self.lab.name, self._cells, self._name)
 
-    def tasks(self) -> Generator[Task, None, None]:
+    def tasks(self, defining: str = "") -> Generator[Task, None, None]:
         """Run the code, and yield a task at each check of this lab and one with all parts at the end.
 
         The code runs only as far as the caller iterates. Until the iterator is closed, its namespace is `__main__`.
+
+        Args:
+            defining: The name of a class that the caller needs. If the lab never checks it, it gets a task of its own.
 
         Raises:
             Mistake: If the code defines none of the lab's parts, or if a Python file has an invalid definition.
@@ -81,6 +84,8 @@ class Loader:
                 with recording_checks(self.lab) as tasks:
                     if not self._run(cell, statement, steps) and cell.in_notebook:
                         failed_cell = cell
+                if defining in self._names and defining not in self.lab.parts:
+                    yield Task({defining: self._names[defining]})
                 for task in tasks:
                     later = [following for _, following in steps[index + 1 :]]
                     if self._counts(task, cell, later):
@@ -100,6 +105,14 @@ class Loader:
             with suppress(Mistake):  # Annotations can be resolved only while their namespace is `__main__`.
                 discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
         return tuple(parts[name] for name in self.lab.parts if name in parts)
+
+    def node_class(self, name: str) -> type[Node]:
+        """Return a node class that the code has defined so far, or raise `Mistake`."""
+        value = self._names.get(name)
+        if isinstance(value, type) and issubclass(value, Node):
+            return value
+        advice = self.errors[0] if self.errors else "Check that it is the right file."
+        raise Mistake(f"{self._name} does not define the node class {name}. {advice}")
 
     def raise_if_rejected(self) -> None:
         """Raise the first mistake that has kept one of the lab's parts from being defined, if there is one."""

@@ -17,7 +17,9 @@ from ds101.labs.loading.source_cells import read_cells
 from ds101.labs.loading.statement_names import FUNCTIONS, Statement, statement_of, statements_in
 
 EXPERIMENT_TAGS = ("experiment", "raises-exception")
-RUNNERS = frozenset({"check", "check_warm_up", "judge", "Cluster", "Simulation", "explore", "running", "spawn"})
+RUNNERS = frozenset(
+    {"check", "check_warm_up", "judge", "Cluster", "Simulation", "explore", "operate", "running", "spawn"}
+)
 DEFINITIONS = (ast.ClassDef, *FUNCTIONS)
 NO_BODY: list[ast.stmt] = [ast.Pass()]
 UNNUMBERED = re.compile(r"\A\s*\n")  # IPython does not count leading blank lines.

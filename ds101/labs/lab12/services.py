@@ -1,0 +1,44 @@
+"""The election, which students operate once their leader sends heartbeats."""
+
+from __future__ import annotations
+
+from ds101.event import Event
+from ds101.labs.operating.raft import RaftService
+from ds101.labs.operating.service import Chip
+
+
+class Election(RaftService):
+    """Five nodes without clients. A node counts as the leader of a term once it has sent a heartbeat for it."""
+
+    title = "The election"
+    caption = "Latest vote"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._heartbeats: dict[int, Event] = {}  # The first of each term.
+        self._votes: dict[str, list[Chip]] = {}
+
+    def observe(self, event: Event, /) -> None:
+        super().observe(event)
+        if event.kind != "send" or not isinstance(term := event.body.get("term"), int):
+            return
+        if event.type == "Heartbeat":
+            self._check_leader(event, term)
+        elif event.type == "RequestVote" or (event.type == "Vote" and event.body.get("granted")):
+            candidate = event.dst if event.type == "Vote" else event.node
+            self._votes[event.node] = [Chip(f"{candidate} in term {term}", term)]
+
+    def _check_leader(self, heartbeat: Event, term: int) -> None:
+        self.promise = "one leader per term"  # Until there is a leader, nothing has been checked.
+        first = self._heartbeats.setdefault(term, heartbeat)
+        if first.node != heartbeat.node and not self.violation:
+            self.violation = [
+                f"Two leaders: At {heartbeat.at:.1f} s, {heartbeat.node} sent a heartbeat for term {term}.",
+                f"At {first.at:.1f} s, {first.node} sent one for the same term.",
+            ]
+
+    def chips(self, node: str) -> list[Chip]:
+        return self._votes.get(node, [])
+
+
+SERVICES = {"Raft": Election}

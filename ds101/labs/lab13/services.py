@@ -1,0 +1,30 @@
+"""The box office, which students operate once their store works."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ds101.history import Call
+from ds101.labs.lab13.analysis.checks import STORE_MODEL
+from ds101.labs.lab13.given import Request, is_reply
+from ds101.labs.operating.raft import RaftService
+from ds101.labs.operating.service import Query
+from ds101.labs.operating.stores import BoxOffice
+
+
+class ReplicatedBoxOffice(RaftService, BoxOffice):
+    """Five Raft nodes, whose clients look for the leader."""
+
+    title = "Mara's box office"
+    caption = "Log (solid: committed)"
+    fails_over = True
+    model = STORE_MODEL
+
+    def call(self, node: str, query: Query, /) -> Call:
+        return Call(node, Request(*query))
+
+    def is_served(self, reply: Any, _: Any, /) -> bool:
+        return is_reply(reply)
+
+
+SERVICES = dict.fromkeys(("Store", "CompactStore"), ReplicatedBoxOffice)

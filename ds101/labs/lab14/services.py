@@ -1,0 +1,29 @@
+"""The capstone's store as a service."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ds101.history import Call
+from ds101.labs.lab14.analysis import KeyValueStore
+from ds101.labs.lab14.given import Get, Put, is_reply
+from ds101.labs.operating.service import Query
+from ds101.labs.operating.stores import BoxOffice
+
+
+class OwnStore(BoxOffice):
+    """One group of five nodes. Their roles are unknown, and their timeouts stay, because a lease may rely on them."""
+
+    title = "Your own store"
+    fails_over = True
+    model = KeyValueStore()
+
+    def call(self, node: str, query: Query, /) -> Call:
+        client, number, key, value = query
+        return Call(node, Get(client, number, key) if value is None else Put(client, number, key, value))
+
+    def is_served(self, reply: Any, _: Any, /) -> bool:
+        return is_reply(reply)
+
+
+SERVICES = dict.fromkeys(("Store", "FastStore"), OwnStore)

@@ -1,0 +1,13 @@
+"""Run a student's nodes as real processes, and let the student use them and inject faults.
+
+- api.py         `operate`, and the output through which a notebook shows a panel
+- command.py     `ds101 run`
+- panel.py       `Panel`, which starts and stops a deployment at the request of a page
+- gateway.py     the HTTP server through which curl or a browser reaches a panel
+- deployment.py  one run of a service's processes, and the summary that the page shows
+- traffic.py     the requests of the story's clients and of the user
+- service.py     `Service`, which each lab extends in its `services` module
+- stores.py      the bases of the key-value stores, and the live check of linearizability
+- raft.py        the base of the services that show Raft's roles and logs
+- web/           the page
+"""

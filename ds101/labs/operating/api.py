@@ -1,0 +1,144 @@
+"""`operate`, and the output through which a notebook shows its panel.
+
+The cell starts nothing. The processes start when a page first asks about them, which it does only while it is in view.
+nbval, nbgrader and `ds101 check` have no page, so the cell costs them nothing, and its output never changes.
+"""
+
+from __future__ import annotations
+
+import sys
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+from ds101.errors import Mistake
+from ds101.host import IN_BROWSER, unavailable_in_browser
+from ds101.labs.checking.old_code import watch_edits
+from ds101.labs.operating.panel import Panel, services_of
+from ds101.labs.operating.service import Service
+from ds101.live.link import connect
+from ds101.model.node import Node
+
+LEASE = 60.0  # The seconds for which a page receives summaries after its latest request.
+PUSH_INTERVAL = 0.25  # In seconds.
+EDITED = "{} has been edited, but this panel has its earlier code. Run the edited cell, and then this one."
+
+_outputs: dict[str, PanelOutput] = {}  # The newest output for each lab and class.
+
+
+def operate(lab: str, *parts: type[Node], port: int = 0) -> PanelOutput:
+    """Run your classes as real processes that you can use, kill, pause and cut off.
+
+    Make this call the last line of a cell. The processes start when the cell's output comes into view.
+
+    Args:
+        lab: The lab's name, such as "lab13".
+        *parts: The classes that the lab's notebook passes, or subclasses of them.
+        port: The port for HTTP requests. By default, a free one is chosen.
+
+    Returns:
+        The panel, which a notebook displays.
+
+    Raises:
+        Mistake: If the lab has no service for these classes, or if the port is not a valid number.
+    """
+    if IN_BROWSER:
+        raise unavailable_in_browser("operate", "real processes and sockets")
+    if type(port) is not int or not 0 <= port <= 65_535:
+        raise Mistake(f"port={port!r} is not valid. Use an integer from 1 to 65535, or omit it.")
+    service = _service_for(lab, parts)
+    edited_name = watch_edits(parts)
+    panel = Panel(service, parts, port, lambda: EDITED.format(name) if (name := edited_name()) else "")
+    for earlier in _outputs.values():
+        if earlier.panel.service is service:
+            earlier.panel.close("The processes have stopped, because another cell has started the same service.")
+    output = PanelOutput(f"{service.title}/{panel.name}", panel)
+    _outputs[output.key] = output
+    return output
+
+
+def _service_for(lab: str, parts: Sequence[type[Node]]) -> type[Service]:
+    services = services_of(lab)
+    if parts and all(isinstance(part, type) and issubclass(part, Node) for part in parts):
+        matches = [services[base.__name__] for base in parts[-1].__mro__ if base.__name__ in services]
+        if len(set(services.values())) == 1:  # The class may then have any name, as lab00's broken copies do.
+            matches += services.values()
+        if matches and len(parts) == len(matches[0].needs) + 1:
+            return matches[0]
+    calls = [f'operate("{lab}", {", ".join([*service.needs, name])})' for name, service in services.items()]
+    raise Mistake(f"{lab} has no service for these arguments. Use {' or '.join(calls)}.")
+
+
+class PanelOutput:
+    """The result of `operate`."""
+
+    def __init__(self, key: str, panel: Panel) -> None:
+        self.key = key
+        self.panel = panel
+        shell = _watched_shell()
+        self.cell_id = getattr(shell, "parent_header", {}).get("metadata", {}).get("cellId")
+
+    def __repr__(self) -> str:
+        return f"Run this cell in JupyterLab to start your {self.panel.name} on real processes."
+
+    def _repr_mimebundle_(self, **_: Any) -> dict[str, str]:
+        bundle = {"text/plain": repr(self)}
+        with suppress(ImportError):  # The widgets are optional.
+            bundle["text/html"] = self.panel.html(_Feed(self.key).link.ident, repr(self))
+        return bundle
+
+
+@cache
+def _watched_shell() -> Any:
+    """Return IPython's shell, if there is one, after arranging that a rerun ends its cell's processes."""
+    ipython = sys.modules.get("IPython")
+    shell = ipython.get_ipython() if ipython else None
+    if shell is not None:
+        shell.events.register("pre_run_cell", _close_panels_of_cell)
+    return shell
+
+
+def _close_panels_of_cell(info: Any) -> None:
+    # The cell may have been edited, so that it fails or no longer calls `operate`.
+    for output in _outputs.values():
+        if output.cell_id and output.cell_id == getattr(info, "cell_id", None):
+            output.panel.close("The processes have stopped, because their cell was run again.")
+
+
+class _Feed:
+    """A link that sends summaries to a notebook for a while after each of its requests.
+
+    If the page polled, the kernel's busy indicator would flicker, and the picture would freeze while a cell runs.
+    """
+
+    def __init__(self, key: str) -> None:
+        self._key = key  # The page may pick an earlier run's link, so every link leads to the newest panel.
+        self._until = 0.0
+        self._lock = threading.Lock()
+        self._is_pushing = False
+        self.link = connect(self._handle, key)
+
+    def _handle(self, request: Mapping[str, Any]) -> dict[str, Any] | None:
+        if "hidden" in request:
+            self._until = 0.0
+            return None
+        summary = _outputs[self._key].panel.handle(request)
+        with self._lock:
+            self._until = time.monotonic() + LEASE
+            if not self._is_pushing:
+                self._is_pushing = True
+                threading.Thread(target=self._push, daemon=True).start()
+        return summary
+
+    def _push(self) -> None:
+        while True:
+            time.sleep(PUSH_INTERVAL)
+            with self._lock:
+                summary = _outputs[self._key].panel.summary()
+                self.link.send(summary)
+                if summary["ended"] or time.monotonic() > self._until:
+                    self._is_pushing = False
+                    return

@@ -1,0 +1,180 @@
+"""The requests of the story's clients and of the user. Each client has a thread, because a call blocks."""
+
+from __future__ import annotations
+
+import itertools
+import threading
+from collections import deque
+from random import Random
+from typing import Literal, NamedTuple
+
+from ds101.cluster.controller import ClusterController
+from ds101.errors import ClosedError, Ds101Error, Mistake, Timeout, Unreachable
+from ds101.history import Operation
+from ds101.labs.operating.service import Query, Service
+from ds101.text import plain
+from ds101.units import Seconds
+from ds101.world.client import Client
+
+Status = Literal["served", "refused", "timeout", "down"]
+MAX_LENGTH = 200  # The number of characters in a key or a value.
+MAX_MARKS = 600
+MAX_NEWS = 50
+RETRY_DELAY = 0.2  # In seconds.
+MIN_OUTAGE = 2.0  # In seconds. A client can take almost this long to find the leader of a healthy service.
+
+
+class Answer(NamedTuple):
+    """The result of one attempt, with a description of its reply."""
+
+    status: Status
+    text: str
+
+
+class Traffic:
+    """The clients of one deployment, and the record of what has happened to them.
+
+    Attributes:
+        lock: Guards the service and the record.
+        marks: The time, the node and the status of each recent attempt, and whether it was the user's.
+        news: The time and the text of each recent event that the user should read about.
+        error: The first error in the nodes' code.
+        reply: The result of the user's latest request.
+        server: The node that served a request most recently, or "" if none has.
+    """
+
+    def __init__(self, service: Service, cluster: ClusterController, stopped: threading.Event) -> None:
+        self._service = service
+        self._cluster = cluster
+        self._stopped = stopped
+        self.targets = service.targets or cluster.nodes
+        self.lock = threading.RLock()
+        self.marks: deque[tuple[Seconds, str, Status, bool]] = deque(maxlen=MAX_MARKS)
+        self.news: deque[tuple[Seconds, str]] = deque(maxlen=MAX_NEWS)
+        self.error = ""
+        self.reply = ""
+        self.server = ""
+        self._served_at = 0.0
+        # A client may send its next request only after a reply, so the user may need several identities.
+        self._new_identities = ((f"you{count}", 1) for count in itertools.count(1))
+        self._idle_identities: list[tuple[str, int]] = []
+
+    def announce(self, text: str) -> None:
+        """Add a line to the news."""
+        with self.lock:
+            self.news.append((self._cluster.now(), plain(text)))
+
+    def report(self, error: Exception) -> None:
+        """Keep an error if it is the first. The later ones are usually its consequences."""
+        if not (self.error or self._stopped.is_set()):
+            self.error = str(error)
+
+    @property
+    def outage(self) -> Seconds:
+        """The time since a request was last served, or 0 if that is short enough to be normal."""
+        silence = self._cluster.now() - self._served_at
+        return silence if silence > MIN_OUTAGE else 0.0
+
+    def run_client(self, name: str) -> None:
+        """Send a story client's requests until the deployment stops."""
+        service = self._service
+        random = Random(name)
+        targets = itertools.islice(
+            itertools.cycle(service.entrances or self.targets), service.clients.index(name), None
+        )
+        node = next(targets)
+        for number in itertools.count(1):
+            if self._stopped.wait(service.pause * random.uniform(0.5, 1.5)):
+                return
+            with self.lock:
+                query = Query(name, number, *service.story(name, number))
+                operation = self._begin(node, query)
+            while (answer := self._attempt(node, query, operation)).status != "served" and service.fails_over:
+                node = next(targets)
+                if self._stopped.wait(RETRY_DELAY):
+                    return
+            self._end(query, operation, answer)
+
+    def ask(self, node: str, key: str, value: str | None) -> Answer:
+        """Send the user's own request to one node, without retrying it.
+
+        Raises:
+            Mistake: If the service cannot accept such a request.
+        """
+        self._validate(node, key, value)
+        with self.lock:
+            client, number = self._idle_identities.pop() if self._idle_identities else next(self._new_identities)
+            query = Query(client, number, key, value)
+            operation = self._begin(node, query)
+            self.reply = "…"
+        answer = self._attempt(node, query, operation)
+        self._end(query, operation, answer)
+        if answer.status == "served":
+            self._idle_identities.append((client, number + 1))
+        self.announce(f"You asked {node} {self._wording(query)}: {answer.text}")
+        self.reply = f"{node}: {answer.text}"
+        return answer
+
+    def _wording(self, query: Query) -> str:
+        form = self._service.form
+        if query.value is None or form is None:
+            return f"for {query.key}"
+        if not form.value_label:
+            return f"to {query.value} {query.key}"
+        subject = f"{query.key} = {query.value}" if form.key_label else query.value
+        return f"to {form.writes[0].lower()} {subject}"
+
+    def _validate(self, node: str, key: str, value: str | None) -> None:
+        form = self._service.form
+        if form is None:
+            raise Mistake("These nodes serve no clients. They only send messages to each other.")
+        if node not in self.targets:
+            raise Mistake(f"Send your request to one of these nodes: {', '.join(self.targets)}.")
+        if max(len(key), len(value or "")) > MAX_LENGTH:
+            raise Mistake(f"A key or a value may have at most {MAX_LENGTH} characters.")
+        if not form.key_label and key != form.key:
+            raise Mistake(f"This service has only the key {form.key}.")
+        if value is not None and not form.writes:
+            raise Mistake("This service only answers reads. Leave out the value.")
+        choices = [label.lower() for label in form.writes]
+        if not form.value_label and value not in (None, *choices):
+            raise Mistake(f"The value must be {' or '.join(choices)}.")
+
+    def _begin(self, node: str, query: Query) -> Operation:
+        operation = Operation(query.client, node, self._service.call(node, query).request, self._cluster.now())
+        self._service.began(query, operation)
+        return operation
+
+    def _attempt(self, node: str, query: Query, operation: Operation) -> Answer:
+        service = self._service
+        with self.lock:
+            receiver = service.call(node, query).node
+        reply = None
+        try:
+            reply = Client(self._cluster, query.client).call(receiver, operation.request, service.timeout)
+            answer = Answer("served" if service.is_served(reply, operation.request) else "refused", plain(repr(reply)))
+        except Timeout:
+            answer = Answer("timeout", f"no reply within {service.timeout:g} s")
+        except (Unreachable, ClosedError):
+            answer = Answer("down", "connection refused")
+        except Ds101Error as error:
+            self.report(error)
+            answer = Answer("timeout", "no reply, because of an error in the code")
+        with self.lock:
+            operation.node = node
+            operation.reply = reply
+            self.marks.append((self._cluster.now(), node, answer.status, query.client not in service.clients))
+        return answer
+
+    def _end(self, query: Query, operation: Operation, answer: Answer) -> None:
+        with self.lock:
+            operation.ended = self._cluster.now()
+            # A refused request may still take effect.
+            operation.outcome = "fail" if answer.status == "down" else "info"
+            if answer.status == "served":
+                operation.outcome = "ok"
+                if self.server and self.outage:
+                    self.announce(f"{operation.node} is serving, after {self.outage:.1f} s without service.")
+                self.server = operation.node
+                self._served_at = operation.ended
+            self._service.ended(query, operation)

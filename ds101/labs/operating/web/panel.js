@@ -1,0 +1,117 @@
+// Connects a panel to its kernel, or to the gateway of `ds101 run`, for as long as it is in view.
+
+import { keepKey, keepPlace, keepSaveShortcut } from "../../../live/web/keep.js";
+import { followTheme } from "../../../live/web/theme.js";
+import { View } from "./view.js";
+
+const FRAME_MS = 125;
+const POLL_MS = 240;
+const RENEW_MS = 20_000; // A kernel sends summaries by itself until its lease ends.
+const DELAY_MS = 700;
+const STALE_MS = 2500;
+const BUSY = "The kernel is busy with a cell. Your click will take effect when that cell has finished.";
+const DIRTY = "A cell above has been edited. To use its new code here, run that cell, and then this one.";
+
+export function startPanels(colors) {
+  for (const host of document.querySelectorAll(".ds101-service")) {
+    if (!host.shadowRoot) new Panel(host, colors);
+  }
+}
+
+class Panel {
+  constructor(host, colors) {
+    this.host = host;
+    this.polls = host.dataset.live === "http";
+    this.view = new View(host, colors, (request) => this.click(request));
+    keepPlace(host);
+    keepSaveShortcut(host);
+    host.addEventListener("keydown", keepKey);
+    new IntersectionObserver((entries) => {
+      this.isInView = entries.at(-1).isIntersecting;
+      this.followVisibility();
+    }).observe(host);
+    document.addEventListener("visibilitychange", () => this.followVisibility());
+  }
+
+  followVisibility() {
+    clearInterval(this.timer);
+    if (this.isClosed) return;
+    if (this.isInView && !document.hidden) {
+      this.sentAt = -Infinity;
+      this.heardAt = performance.now();
+      this.timer = setInterval(() => this.tick(), FRAME_MS);
+    } else if (!this.polls && this.host.isConnected) {
+      // The link of a removed output may already belong to its successor.
+      this.link?.send({ hidden: true });
+    }
+  }
+
+  connect() {
+    if (this.polls) return { send: (request) => this.post(request) };
+    const link = globalThis.ds101?.claim(this.host.dataset.live, this.host);
+    link?.on("msg:custom", (summary) => this.receive(summary));
+    link?.on("ds101:closed", () =>
+      this.close("The kernel has stopped, and so have its processes. Run this cell again."),
+    );
+    return link;
+  }
+
+  async post(request) {
+    const response = await fetch("", { method: "POST", body: JSON.stringify(request) }).catch(() => null);
+    if (response?.ok) this.receive(await response.json());
+    else if (response?.status !== 400) this.close("The service has ended, and so have its processes.");
+  }
+
+  close(reason) {
+    this.isClosed = true;
+    clearInterval(this.timer);
+    this.view.close(reason);
+  }
+
+  click(request) {
+    this.clickedAt = performance.now();
+    this.link.send({ ...request, id: this.clickedAt });
+  }
+
+  receive(summary) {
+    if (summary.answers === this.clickedAt) this.clickedAt = undefined;
+    this.heardAt = performance.now();
+    if (summary.now !== this.summary?.now) this.advancedAt = this.heardAt;
+    this.summary = summary;
+    if (this.host.isConnected && !this.isClosed) this.view.show(summary);
+  }
+
+  tick() {
+    followTheme(this.host);
+    this.link ??= this.connect();
+    if (!this.link) return;
+    const now = performance.now();
+    const { summary } = this;
+    if (now - this.sentAt > (this.polls ? POLL_MS : RENEW_MS)) {
+      this.sentAt = now;
+      this.link.send({});
+    }
+    if (this.isClosed) return;
+    const isStale = !summary?.ended && now - this.heardAt > STALE_MS;
+    this.view.find(".frame").classList.toggle("stale", isStale);
+    this.view.set(".notice", [this.status(now, isStale), this.editWarning()].filter(Boolean).join("\n"));
+    if (summary?.nodes && !summary.ended && !isStale) {
+      this.view.draw(summary, summary.now + (now - this.advancedAt) / 1000);
+    }
+  }
+
+  status(now, isStale) {
+    const { summary } = this;
+    if (!this.polls && now - this.clickedAt > DELAY_MS) return BUSY;
+    if (isStale) return this.polls ? "Waiting for the service…" : "Waiting for the kernel, which is busy…";
+    if (summary?.ended) return `${summary.ended} Press Start for new ones, with empty storage.`;
+    return summary?.nodes ? summary.notice : "Starting the processes…";
+  }
+
+  // The kernel learns of an edit only when it is run or saved, but JupyterLab marks the cell at once.
+  editWarning() {
+    const edited = this.host.closest(".jp-Notebook")?.querySelector(".jp-CodeCell.jp-mod-dirty");
+    const isAbove = edited?.compareDocumentPosition(this.host) === Node.DOCUMENT_POSITION_FOLLOWING;
+    return this.summary?.warning || (isAbove ? DIRTY : "");
+  }
+}

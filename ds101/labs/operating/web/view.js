@@ -1,0 +1,175 @@
+// The elements of a panel. Every summary from Python has the whole picture, so the page keeps no history.
+// Keys, values and errors reach the page only as `textContent`.
+
+import STYLE from "./panel.css";
+import { drawActivity } from "./strips.js";
+
+const COLOR_COUNT = 7;
+const PAGE = `<div class="frame ended">
+<header><h3></h3><span class="about"></span><span class="pill promise"></span><span class="pill health"></span>
+<button class="power" hidden></button></header>
+<div class="rows"><canvas aria-hidden="true"></canvas></div>
+<div class="row key"><span class="caption"></span><span>Last 20 s<span class="marks">:
+<b style="color:var(--t2)">▮</b>served<b style="color:var(--t3)">▪</b>refused<b style="color:var(--bad)">○</b>timed out
+<b style="color:var(--bad)">×</b>no connection</span></span></div>
+<form>Ask <select name="node" aria-label="Node"></select><input name="key" required><button>Read</button>
+<input name="text"><output></output></form>
+<div class="terminal">In a terminal: <code></code> reads.<span> Add <code></code> to write.</span></div>
+<div class="notice" role="status"></div><div class="alarm" role="alert"></div>
+<div class="news" role="log"></div><div class="printed"></div></div>`;
+const ROW = `<span class="name"></span><div><div class="role"></div><div class="process"></div></div>
+<div class="chips"></div><div class="strip"></div>
+<div class="buttons"><button></button><button></button><button></button></div>`;
+
+const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
+const colorOf = (text) => [...text].reduce((sum, character) => (sum * 31 + character.charCodeAt(0)) % COLOR_COUNT, 0);
+// Unlike `encodeURIComponent`, this leaves no character that a shell interprets.
+const encodeKey = (key) =>
+  encodeURIComponent(key).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
+
+// Replacing equal text would clear the user's selection, and make a screen reader repeat it.
+function setText(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+export class View {
+  // `send` passes a request to Python.
+  constructor(host, colors, send) {
+    this.options = JSON.parse(host.dataset.options);
+    this.send = send;
+    this.rows = new Map();
+    this.root = host.attachShadow({ mode: "open" });
+    this.root.innerHTML = `<style>${colors}${STYLE}</style>${PAGE}`;
+    this.set("h3", this.options.title);
+    this.set(".caption", this.options.caption);
+    this.set(".notice", host.textContent);
+    for (const selector of [".health", ".marks"]) this.find(selector).hidden = !this.options.hasClients;
+    for (const selector of ["form", ".terminal"]) this.find(selector).hidden = !this.options.form;
+    if (this.options.form) this.prepareForm(this.find("form"), this.options.form);
+  }
+
+  find(selector) {
+    return this.root.querySelector(selector);
+  }
+
+  set(selector, text) {
+    setText(this.find(selector), text);
+  }
+
+  prepareForm(form, { key, value, key_label: keyLabel, value_label: valueLabel, writes }) {
+    Object.assign(form.key, { value: key, ariaLabel: keyLabel, placeholder: keyLabel, hidden: !keyLabel });
+    Object.assign(form.text, { value, ariaLabel: valueLabel, placeholder: valueLabel, hidden: !valueLabel });
+    const buttons = writes.map((label) => make("button", { textContent: label, value: label.toLowerCase() }));
+    form.text.after(...buttons);
+    this.find(".terminal span").hidden = writes.length === 0;
+    form.text.onkeydown = (event) => {
+      if (event.key !== "Enter" || event.isComposing) return;
+      event.preventDefault(); // Enter would otherwise press the first button, which reads.
+      form.requestSubmit(buttons[0]);
+    };
+    form.node.onchange = () => {
+      this.hasChosenNode = true;
+    };
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      this.hasChosenNode = true;
+      const written = valueLabel ? form.text.value : event.submitter.value;
+      this.send({ ask: [form.node.value, form.key.value, buttons.includes(event.submitter) ? written : null] });
+    };
+  }
+
+  show(summary) {
+    const isRunning = Boolean(summary.nodes) && !summary.ended;
+    this.find(".frame").classList.toggle("ended", !isRunning);
+    const power = this.find(".power");
+    power.hidden = false;
+    power.onclick = () => this.send(summary.ended ? { start: true } : { stop: true });
+    setText(power, summary.ended ? "Start" : "Stop");
+    this.set(".alarm", [...(summary.violation ?? []), summary.error].join("\n").trim());
+    this.set(".printed", summary.printed?.join("\n") ?? "");
+    if (!isRunning) return;
+    this.showHeader(summary);
+    for (const node of summary.nodes) this.showNode(node, summary.nodes.length);
+    if (this.options.form) this.showForm(summary);
+    this.showNews([[0, summary.limits], ...summary.news].slice(-3));
+  }
+
+  showHeader({ nodes, messages, server, outage, promise, violation }) {
+    const count = nodes.filter((node) => node.state !== "crashed").length;
+    const processes = count === 1 ? "1 process" : `${count} processes`;
+    this.set(".about", `${this.options.part}: ${processes} up, ${messages.toLocaleString("en")} TCP messages`);
+    const health = outage ? `No service for ${outage.toFixed(0)} s` : "Serving";
+    this.set(".health", server ? health : "No service yet");
+    this.find(".health").classList.toggle("bad", !server || outage > 0);
+    this.set(".promise", violation.length ? `✗ not ${promise}` : `✓ ${promise} so far`);
+    this.find(".promise").classList.toggle("bad", violation.length > 0);
+    this.find(".promise").hidden = !promise;
+  }
+
+  showForm({ targets, server, reply, curl, url }) {
+    const form = this.find("form");
+    if (form.node.length === 0) form.node.append(...targets.map((name) => new Option(name)));
+    // A first request should succeed, so the leader is selected until the user takes over.
+    const followsLeader = this.options.failsOver && !this.hasChosenNode && this.root.activeElement !== form.node;
+    if (followsLeader && server) form.node.value = server;
+    this.set("output", reply && `→ ${reply}`);
+    this.find("output").title = reply;
+    this.set(".terminal > code", `${curl} ${url}${form.node.value}/${encodeKey(form.key.value)}`);
+    // Shells disagree about quoting any other character.
+    this.set(".terminal span code", `-d "${/^[\w .,:-]+$/.test(form.text.value) ? form.text.value : "VALUE"}"`);
+  }
+
+  showNews(news) {
+    const log = this.find(".news");
+    const lines = news.map(([at, text]) => {
+      const line = make("div", { textContent: text, title: text });
+      line.prepend(make("time", { textContent: `${at.toFixed(1)} s` }));
+      return line;
+    });
+    if (log.textContent !== lines.map((line) => line.textContent).join("")) log.replaceChildren(...lines);
+  }
+
+  showNode(node, nodeCount) {
+    if (!this.rows.has(node.name)) {
+      const row = make("div", { innerHTML: ROW, role: "group", ariaLabel: node.name });
+      if (nodeCount === 1) row.querySelector("button:last-child").remove();
+      if (node.isReliable) setText(row.querySelector(".buttons"), "Assumed not to fail");
+      this.rows.set(node.name, this.find(".rows").appendChild(row));
+    }
+    const row = this.rows.get(node.name);
+    row.className = `row ${node.state}${node.isCutOff ? " cut" : ""}`;
+    const role = { crashed: "dead", paused: "paused" }[node.state] ?? node.role;
+    setText(row.querySelector(".name"), node.name);
+    setText(row.querySelector(".role"), node.isCutOff && !role.includes(" ") ? `${role}, cut off` : role);
+    setText(row.querySelector(".process"), `PID ${node.pid} :${node.port}`);
+    const chips = node.chips.map(([text, color, isSolid]) => {
+      const style = `--chip:var(--t${Math.abs(color ?? colorOf(text)) % COLOR_COUNT})`;
+      return make("span", { textContent: text, className: isSolid ? "solid" : "", style });
+    });
+    row.querySelector(".chips").replaceChildren(...chips);
+    row.querySelector(".chips").title = node.chips.map(([text]) => text).join(", ");
+    const actions = [
+      node.state === "crashed" ? ["restart", "Restart", "undo"] : ["crash", "Kill"],
+      node.state === "paused" ? ["resume", "Resume", "undo"] : ["pause", "Pause"],
+      node.isCutOff ? ["join", "Rejoin", "undo"] : ["cut", "Cut off"],
+    ];
+    for (const [index, button] of row.querySelectorAll("button").entries()) {
+      const [action, label, className = ""] = actions[index];
+      setText(button, label);
+      Object.assign(button, { className, ariaLabel: `${label} ${node.name}` });
+      button.disabled = node.state === "crashed" && action === "pause";
+      button.onclick = () => this.send({ act: [action, node.name] });
+    }
+  }
+
+  draw(summary, now) {
+    drawActivity(this.find("canvas"), this.rows, summary, now);
+  }
+
+  // Shows that Python is gone.
+  close(reason) {
+    this.find(".frame").className = "frame ended";
+    this.find(".power").hidden = true;
+    this.set(".notice", reason);
+  }
+}
