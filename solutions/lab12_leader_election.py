@@ -25,6 +25,9 @@ forgotten_vote()
 #
 # In this lab, you implement the leader election of Raft (Ongaro and Ousterhout 2014, sections 5.1, 5.2 and 5.4.1). In
 # the log replication lab (lab13), you will build on it.
+#
+# In the last check and in the experiments, your nodes run as five operating-system processes that exchange their votes
+# and heartbeats over TCP sockets.
 
 # %% [markdown]
 # ## Primer: leader election in Raft
@@ -475,6 +478,34 @@ check("lab12", Raft, seed=seed, size=size)
 # Every message handler begins by calling `see` with the message's term. A heartbeat for the current term turns a
 # candidate into a follower and resets its election timer. A heartbeat for a lower term does neither. A leader that
 # steps down must set its election timer.
+# </details>
+
+# %% [markdown]
+# ## Experiment: run your election
+#
+# Run the check above first. The next cell then starts your `Raft` as five processes, as `ds101 run lab12` does in a
+# terminal. Its election timeouts are 1.5 to 3 seconds, so that you can watch. **Predict** each result before you click.
+#
+# 1. **Pause** the leader until it has a successor, and then **Resume** it. Which of the two leads now?
+# 2. **Kill** two followers and then the leader. What happens to the terms? Is it enough to **Restart** one node?
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab12", Raft)
+
+# %% [markdown]
+# <details><summary>Explanation 1</summary>
+#
+# The successor does. The other nodes cannot tell a paused leader from a crashed one, so they elect a leader in a higher
+# term. The old leader steps down as soon as it receives a message with that term.
+# </details>
+# <details><summary>Explanation 2</summary>
+#
+# The terms keep rising, because the two survivors start one election after another and never get three votes. One
+# restart restores a majority. The new process has another process ID (PID), but it reads its term and its vote from the
+# same storage. A candidate now needs all three votes, so several elections may fail before a node with the most
+# up-to-date log wins.
 # </details>
 
 # %% [markdown]

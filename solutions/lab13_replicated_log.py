@@ -30,6 +30,8 @@ lost_sale()
 #
 # In this lab, you extend your solution from the election lab (lab12) to a key-value store that is replicated
 # with Raft. **Keep that solution at hand**, because you will reuse its code in tasks 1 and 2.
+#
+# From task 3 on, your store also runs as five operating-system processes that communicate over TCP sockets.
 
 # %% [markdown]
 # ## Primer: log replication in Raft
@@ -588,6 +590,42 @@ check("lab13", Store, seed=seed, size=size)
 # </details>
 
 # %% [markdown]
+# ## Experiment: run your box office
+#
+# Run the check above first. The next cell then starts your `Store` as five processes, as `ds101 run lab13` does in a
+# terminal. Three clients sell and look up seats. The election timeouts are 1.5 to 3 seconds, so that you can watch.
+# **Predict** each result before you click.
+#
+# 1. **Write** seat C12, and **Kill** the leader. How long do the sales stop? Can you **Read** C12 from the new leader?
+# 2. **Cut off** the new leader, and **Read** C12 from it. Does it answer? What happens to its log after **Rejoin**?
+# 3. **Kill** every node, and then **Restart** any three. Is C12 still yours?
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab13", Store)
+
+# %% [markdown]
+# <details><summary>Explanation 1</summary>
+#
+# The sales stop for roughly one election timeout, and a split vote adds another. Shorter timeouts speed up failover,
+# but if they are shorter than the heartbeat interval, followers keep replacing healthy leaders. The new leader has C12,
+# by leader completeness. Select it beside **Ask**, because a follower replies `NotLeader`.
+# </details>
+# <details><summary>Explanation 2</summary>
+#
+# Your read times out, unless you have implemented CheckQuorum. Clients can still reach this leader, and it appends
+# their requests, but it cannot commit them without a majority. Meanwhile, the other three nodes elect a leader. After
+# it rejoins, the old leader sees the higher term and steps down, and its uncommitted entries are overwritten.
+# </details>
+# <details><summary>Explanation 3</summary>
+#
+# Yes. A majority stored the sale before you received the reply, so any three nodes include one that has it. They read
+# their logs from storage and elect a leader, which rebuilds the values once it has committed an entry from its own
+# term.
+# </details>
+
+# %% [markdown]
 # ## Task 4 · Log compaction
 #
 # Write the `CompactStore`, which extends your `Store`. When its log holds more than `self.MOST_ENTRIES` applied
@@ -738,44 +776,6 @@ try:
 except NodeError as error:
     print(error)
 view
-
-# %% [markdown]
-# ## Experiment: failover time
-#
-# This experiment runs your `Store` as five real processes. It sells a seat, kills the leader, and measures how long it
-# takes to sell the next seat.
-#
-# **Predict.** How long does the failover take with `ELECTION_TIMEOUT = (0.15, 0.3)`? How long with `(1.0, 2.0)`?
-# Heartbeats are sent every 0.05 seconds, so what would go wrong with `(0.01, 0.02)`? Run the cell a few times with each
-# range.
-
-# %% tags=["raises-exception"]
-import time
-
-
-class Tuned(Store):
-    ELECTION_TIMEOUT = (0.15, 0.3)
-
-
-with Cluster(Tuned, n=5) as world:
-    leader = ask(world, Request("ada", 1, "C12", "ada"))
-    world.crash(leader)
-    begin = time.monotonic()
-    successor = ask(world, Request("bob", 1, "C13", "bob"))
-    how_soon = f"{time.monotonic() - begin:.2f} s later"
-    print(f"{leader} crashed, and {successor} sold the next seat {how_soon}")
-
-# %% [markdown]
-# <details><summary>Explanation</summary>
-#
-# The store is unavailable for roughly one election timeout. The first follower to time out starts an election, which
-# usually takes only milliseconds on one machine. The client's retry delay adds a little, and a split vote adds another
-# timeout. With `(1.0, 2.0)`, the failover therefore takes about a second or more.
-#
-# Shorter timeouts speed up failover only up to a point. With `(0.01, 0.02)`, followers time out between two heartbeats
-# and keep replacing healthy leaders. A request then succeeds only if it happens to be committed between two elections,
-# and `ask` may give up with a `Timeout`. The timeout affects only availability: no setting can lose a confirmed sale.
-# </details>
 
 # %% [markdown]
 # ## Reflection

@@ -7,7 +7,8 @@
 # *Can you design a replicated store yourself, make it fast, and shard it?*
 #
 # This lab has no skeleton. **You define the messages between nodes.** You may adapt your code from lab13, or write
-# Multi-Paxos, Viewstamped Replication or anything else.
+# Multi-Paxos, Viewstamped Replication or anything else. Your nodes will run as operating-system processes over TCP
+# sockets.
 
 # %%
 from ds101.labs.lab14 import moving_shard
@@ -17,34 +18,33 @@ moving_shard()
 # %% [markdown]
 # ## The interface
 #
-# Every request is a subclass of `Request`, so one handler with `@on(Request)` can take them all, and a field of type
-# `Request` in your own messages can hold any of them.
+# Every request subclasses `Request`, so an `@on(Request)` handler or a message field of that type accepts them all.
 #
 # | Message | Meaning |
 # |---|---|
 # | `Get(client, number, key)` | Read the key. |
 # | `Put(client, number, key, value)` | Set the key to `value`. |
-# | `CompareAndSet(client, number, key, expected, value)` | Set the key to `value` if its value is `expected`, and otherwise change nothing. `expected=None` means that the key has no value. |
-# | `Move(client, number, shard, target)` | Make the group `target` the owner of the shard. This occurs only in task 3. |
-# | `Reply(value)` | The request has been executed. For all three operations, `value` is what the key had **just before**, or `None` if it had no value. For `Move`, it is ignored. |
+# | `CompareAndSet(client, number, key, expected, value)` | Set the key to `value` only if its value is `expected`. `expected=None` means that the key has no value. |
+# | `Move(client, number, shard, target)` | Give the shard to the group `target` (task 3 only). |
+# | `Reply(value)` | The request has been executed. `value` is what the key had **just before**, or `None` if it had none. For `Move`, it is ignored. |
 # | `Redirect()` | The client should try another node. The request may still be executed. |
 #
 # Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, a string
-# that your handler receives as the sender. Any node may respond to that address, and only the first response counts. A
-# node may also stay silent. A run has at most 100 keys and a few dozen clients.
+# that your handler receives as the sender. Any node may respond to it or stay silent, and only the first response
+# counts. A run has at most 100 keys and a few dozen clients.
 #
-# Your classes extend `Replica`, which is a `Node`. Besides `self.id`, `self.send(to, message)`, `self.storage`,
+# Your classes extend `Replica`, a `Node`. Besides `self.id`, `self.send(to, message)`, `self.storage`,
 # `self.set_timer(timer, after)`, `self.cancel_timer(timer)`, `self.now()` and `self.random`, it has these names:
 #
 # | Name | Description |
 # |---|---|
-# | `self.members` | The nodes of this node's replica group, including itself. In tasks 1 and 2, these are all nodes. Use it instead of `self.peers` and `self.broadcast`, so that your code also works in task 3. |
-# | `self.group`, `self.groups` | The name of this node's group, and a dict with the members of each group. |
-# | `self.initial_owner(shard)` | The name of the group that owns a shard until its first move. |
+# | `self.members` | This node's replica group, including itself. In tasks 1 and 2, these are all nodes. Use it instead of `self.peers` and `self.broadcast`, which span all groups in task 3. |
+# | `self.group`, `self.groups` | This node's group name, and a dict of each group's members. |
+# | `self.initial_owner(shard)` | The name of the shard's first owner. |
 # | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | Suggested times: `(0.3, 0.6)` and `0.1` seconds. You may change or ignore them. |
-# | `self.MOST_ENTRIES` | If you keep a log, we suggest compacting it when it has more executed commands than this. The default is 20, and the checks lower it as far as 1 to test your snapshots. |
+# | `self.MOST_ENTRIES` | We suggest compacting a log that has more executed commands than this. The default is 20, and the checks lower it as far as 1. |
 #
-# A message is a subclass of `Message` with annotated fields, and a timer is a subclass of `Timer`. Their handlers are
+# Messages subclass `Message` with annotated fields, and timers subclass `Timer`. Their handlers are
 # called as `handler(self, message, sender)` and `handler(self, timer)`.
 # Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in the introductory lab (lab00). You may
 # import `Log` from lab13, but define your own `Entry` and `AppendEntries`, because that lab's hold its own requests.
@@ -65,7 +65,7 @@ moving_shard()
 #
 # ### How your store is checked
 #
-# `check` first runs a task's steps, which suit any design, and then checks its properties.
+# `check` runs a task's steps, which suit any design, and then checks its properties.
 #
 # An adversary partitions the network, crashes nodes after their storage writes, delays timers and replays old messages.
 # Other trials use random faults, also on real processes. The checks judge only what clients see, exceptions, and
@@ -519,10 +519,33 @@ check("lab14", Store, seed=seed, size=size)
 # </details>
 
 # %% [markdown]
+# ## Experiment: run your store
+#
+# After the check, run this cell or `ds101 run lab14`. **Predict** each result.
+#
+# 1. Write C12, and kill the node that replied. Can you read C12 elsewhere?
+# 2. Cut off two running nodes. Which side accepts writes?
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab14", Store)
+
+# %% [markdown]
+# <details><summary>Explanation 1</summary>
+#
+# Yes, at a node with new green marks, because a majority stored it. Writes return the previous value.
+# </details>
+# <details><summary>Explanation 2</summary>
+#
+# Neither has a majority until you restart the dead node.
+# </details>
+
+# %% [markdown]
 # ## Task 2 · Make it fast
 #
 # Write `FastStore`, which may extend `Store` or start afresh. It must keep the properties of task 1, and meet the four
-# targets below, so a correct solution can lose points here. If you extend `Store`, call `super().start()` in `start`.
+# targets below, so a correct solution can lose points here. A subclass must call `super().start()`.
 #
 # <!-- steps of FastStore -->
 #
@@ -647,7 +670,7 @@ check("lab14", FastStore, seed=seed, size=size)
 # %% [markdown]
 # <details><summary>Hint 1</summary>
 #
-# A leader can confirm that it still leads with one round of messages (a read index), or hold a lease.
+# A leader can confirm its leadership with one round of messages (a read index), or hold a lease.
 # </details>
 # <details><summary>Hint 2</summary>
 #
@@ -663,8 +686,8 @@ check("lab14", FastStore, seed=seed, size=size)
 #
 # Write `ShardedStore`, which may extend either of your classes. The nodes now form two or three replica groups: `a1` to
 # `a3`, `b1` to `b3`, and possibly `d1` to `d3`. The keys are divided into `SHARDS` shards, and `shard_of` returns the
-# shard of a key or a request. Each shard has one owner at a time. Clients do not know the owners, so any request may
-# reach any node. A `Move` gives a shard to another group.
+# shard of a key or a request. Each shard has one owner at a time, which a `Move` changes. Clients do not know the
+# owners, so any request may reach any node.
 #
 # <!-- steps of ShardedStore -->
 #
@@ -814,10 +837,10 @@ check("lab14", ShardedStore, seed=seed, size=size)
 # %% [markdown]
 # ## Experiment: move a shard between real processes
 #
-# This cell runs your `ShardedStore` as six processes. It sells a seat, moves the seat's shard from group `a` to group
-# `b`, kills all of `a`, and tries to sell the seat again. `ask` returns the node that replied and the value.
+# This cell runs your `ShardedStore` as six processes. It sells a seat, moves its shard from group `a` to `b`, kills all
+# of `a`, and tries to sell the seat again. `ask` returns the node that replied and the value.
 #
-# **Predict.** What does the second customer get? What would happen if you killed `a` before the move?
+# **Predict.** What does the second customer get? What if you killed `a` before the move?
 
 # %% tags=["raises-exception"]
 six_nodes = ["a1", "a2", "a3", "b1", "b2", "b3"]

@@ -10,7 +10,7 @@ from ds101.labs.operating.service import Chip
 class Election(RaftService):
     """Five nodes without clients. A node counts as the leader of a term once it has sent a heartbeat for it."""
 
-    title = "The election"
+    title = "Jonas's servers"
     caption = "Latest vote"
 
     def __init__(self) -> None:

@@ -14,7 +14,7 @@ from ds101.labs.operating.stores import BoxOffice
 class OwnStore(BoxOffice):
     """One group of five nodes. Their roles are unknown, and their timeouts stay, because a lease may rely on them."""
 
-    title = "Your own store"
+    title = "Mara's ticket agency"
     fails_over = True
     model = KeyValueStore()
 
