@@ -86,6 +86,7 @@ class Commands:
         if process.run_handler("start", start_node, process.node):
             process.open_barrier()
         process.outbound.flush()
+        process.recorder.flush()  # A live view needs the record as soon as `restart` returns.
         self._answer(number)
 
     def _do_faults(self, number: int, data: bytes) -> None:

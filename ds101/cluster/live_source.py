@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
@@ -48,6 +49,10 @@ class ClusterSource:
         now = self._engine.now()
         getattr(self.world, method)(*arguments)
         self._script.record(now, method, *arguments)
+        # The view jumps to the last event of this action's reply, so `poll` must not hold the fault back as too recent.
+        settled_at = self._engine.now() + SETTLE_SECONDS
+        while not self._engine.closed and (remaining := settled_at - self._engine.now()) > 0:
+            time.sleep(remaining)
 
     def reset(self) -> None:
         raise Mistake(NO_REWIND)

@@ -86,10 +86,11 @@ class TapeWriter:
             self.clients.update(base_name(end) for end in (event.src, event.dst) if "." in end)
 
     def restarted(self) -> TapeWriter:
-        """Return a new tape that contains only the events needed to show each node's current state."""
+        """Return a new tape with only the events needed to show each node's current state and the partitions."""
         new = TapeWriter(self.nodes, self.fields, timed=self.timed)
         last = {(event.node, event.kind == "change"): event for event in self.events if event.kind in STATE_KINDS}
-        new.add(sorted(last.values(), key=lambda event: event.at))
+        cuts = [cut.begin for cut in fault_intervals(self.events, kind="partition") if cut.end is None]
+        new.add(sorted([*last.values(), *cuts], key=lambda event: event.at))
         new.logs = self.logs
         new.logs.renumber(new._latest_rows)
         return new

@@ -132,12 +132,28 @@ def test_crashing_a_cluster_node_from_the_view_kills_its_process() -> None:
     with Cluster(Bully, n=3, watch=WATCHED) as world:
         page, number = Page(world), world.processes["n3"]
         world.wait_until(lambda: world.state("n1").get("leader") == "n3")
-        page.request(call=["crash", "n3"])
+        assert "crash" in page.request(call=["crash", "n3"])["tables"]["kind"]
         assert not psutil.pid_exists(number)
         world.wait_until(lambda: world.state("n1").get("leader") == "n2")
-        world.wait_until(lambda: "crash" in page.request()["tables"]["kind"])
         assert page.update["script"].startswith("world = Cluster(Bully, n=3, watch=('leader',))")
     assert page.request()["real"] is False
+
+
+@pytest.mark.cluster
+def test_the_reply_to_an_action_on_a_cluster_contains_its_event() -> None:
+    calls = [[method, "n1"] for method in ("pause", "resume", "crash", "restart")]
+    with Cluster(Bully, n=2) as world:
+        page = Page(world)
+        for call in (*calls, ["partition", ["n1"], ["n2"]], ["heal"]):
+            assert call[0] in page.request(call=call)["tables"]["kind"]
+
+
+def test_a_view_that_starts_over_keeps_only_the_partitions_that_have_not_healed() -> None:
+    page = Page(Simulation(Bully, n=3))
+    for call in (["partition", ["n1"], ["n2"]], ["heal"], ["partition", ["n1"], ["n3"]]):
+        page.request(call=call)
+    kept = page.live._tape.restarted().rows()["cuts"]
+    assert [cut[1:] for cut in kept] == [page.update["cuts"][-1][1:]]
 
 
 def test_only_watched_attributes_are_recorded() -> None:
