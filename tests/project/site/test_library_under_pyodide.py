@@ -143,6 +143,11 @@ def test_a_buggy_solution_gets_a_counterexample(run):
     assert 'class="ds101-player"' in card["text/html"]
 
 
+def test_operate_can_be_imported_and_says_that_it_needs_processes(run):
+    error = run("from ds101.labs import operate\noperate('lab13')").error
+    assert "real processes and sockets" in error
+
+
 def test_a_property_that_only_real_processes_check_is_inconclusive(run):
     result = run("""
 from dataclasses import replace

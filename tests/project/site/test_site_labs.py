@@ -2,6 +2,7 @@
 
 import json
 import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -276,7 +277,21 @@ def test_a_lab_page_has_its_diagrams_but_no_results_of_the_solution_and_no_jupyt
     assert "cell_output" in introduction
     assert "cell_output" not in work
     assert re.findall(r"Double-click|YOUR ANSWER HERE|rerun\s+the\s+cells|new\s+cell|two\s+terminals", html) == []
-    assert ("needs real processes" in work) == (lab != "lab11-gossip")
+    assert "needs real processes" in work
+
+
+@pytest.mark.parametrize("lab", LABS)
+def test_a_cell_that_operates_a_service_never_runs_and_refers_to_the_installed_course(lab):
+    prepare = runpy.run_path(str(ROOT / "docs/site/lab_pages.py"))["prepare"]
+    name = f"labs/{lab}/{lab}.ipynb"
+    cells = json.loads(prepare(name, (ROOT / name).read_bytes()))["cells"]
+    sources = ["".join(cell["source"]) for cell in cells]
+    for cell in json.loads(re.search(r'id="lab-data">(.*?)</script>', sources[-1])[1])["cells"]:
+        index = cell["index"]
+        if "operate(" in sources[index]:
+            assert cell["role"] == "processes"
+            assert cells[index]["outputs"] == []
+            assert "[installed course]" in sources[index - 1]
 
 
 def test_the_lab_that_needs_sockets_says_so_and_offers_no_checks(context, site_url):
