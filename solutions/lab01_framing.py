@@ -21,7 +21,8 @@ two_readers()
 # The picture shows the same 14 bytes four times. The sender wrote two messages, `stop` and `go`, each preceded by its
 # length (shaded). They arrived in three pieces, and the first piece ends in the middle of `stop`. The buggy reader
 # treats each piece as a message. The correct reader saves the bytes until it has a whole message. You will write that
-# reader, and then build a client and a server on it.
+# reader, and then build a client and a server on it. Your client and your server run as operating-system processes
+# that communicate over TCP sockets, and the experiment at the end prints the server's process ID (PID) and port.
 #
 # A TCP connection carries a **byte stream** in each direction. TCP guarantees that the bytes arrive in order, without
 # gaps or duplicates, for as long as the connection lasts. It does not preserve the boundaries between writes. The data
@@ -94,7 +95,7 @@ two_readers()
 # | `FrameTooLarge` | The exception for a message or a header whose length exceeds `LIMIT`. |
 # | `Truncated` | The exception for a stream that ends inside a frame or before the reply. Both exceptions are subclasses of `FramingError`, which is a `ValueError`. |
 # | `time_left(deadline)` | Returns the seconds until `deadline`, which is a value of `time.monotonic()`. Raises `TimeoutError` if the deadline has passed. |
-# | `running(serve, timeout)` | Runs your server in a separate process: `with running(serve) as address:` |
+# | `running(serve, timeout)` | Runs your server in a separate process, and prints its PID and address: `with running(serve) as address:` |
 # | `Proxy(address)` | Forwards connections from `proxy.address` to the server. `proxy.link(slice=1)` splits the stream into 1-byte pieces. |
 # | `check("lab01", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. |
 #
@@ -456,6 +457,8 @@ check("lab01", serve, seed=seed, size=size)
 SLICE = 1
 
 with running(serve) as address, Proxy(address) as proxy:
+    host, port = proxy.address
+    print(f"proxy  PID {proxy.process.pid}  {host}:{port}")
     proxy.link(slice=SLICE)
     with socket.create_connection(proxy.address) as connection:
         print("Reply:", exchange(connection, "naïve café", timeout=2.0))
@@ -465,11 +468,11 @@ with running(serve) as address, Proxy(address) as proxy:
 # %% [markdown]
 # <details><summary>Explanation</summary>
 #
-# Each line shows what the proxy received and, after the arrow, what it forwarded. The message has 10 characters, but
-# `ï` and `é` take two bytes each, so the payload has 12 bytes and the frame has 16. With `SLICE = 1`, the proxy
-# forwards 16 pieces in each direction. Slices of 3, 14 and 1000 bytes give 6 pieces, 2 pieces and 1 piece, provided
-# that your code writes each frame with a single call. The reply is always the same, because the decoder reassembles the
-# frame before it decodes the text, even when a split falls in the middle of a character.
+# The last two lines show what the proxy received and, after the arrow, what it forwarded. The message has 10
+# characters, but `ï` and `é` take two bytes each, so the payload has 12 bytes and the frame has 16. With `SLICE = 1`,
+# the proxy forwards 16 pieces in each direction. Slices of 3, 14 and 1000 bytes give 6 pieces, 2 pieces and 1 piece,
+# provided that your code writes each frame with a single call. The reply is always the same, because the decoder
+# reassembles the frame before it decodes the text, even when a split falls in the middle of a character.
 # </details>
 
 # %% [markdown]

@@ -23,6 +23,9 @@ two_rooms()
 # line from top to bottom. In the first run, n3 shows the posts in the order of their arrival. In the second, it holds
 # the answer back until it has shown the question. You will build up to that behavior in four tasks.
 #
+# In the installed course, some of the checks run each node as an operating-system process that communicates over TCP
+# sockets. So does the experiment at the end, which prints each node's process ID (PID) and port.
+#
 # Physical clocks can be synchronized, typically to within milliseconds with NTP and to a microsecond or better with the
 # Precision Time Protocol (PTP) and suitable hardware. Some clock skew always remains, however, and it grows when
 # synchronization fails. Whenever the skew exceeds the delay of a message, timestamps can put an effect before its
@@ -463,6 +466,9 @@ check("lab05", CausalBroadcast, seed=seed, size=size)
 BEHIND = 5
 
 with Cluster(loggers(LamportClock), n=2) as world:
+    for node, pid in world.processes.items():
+        host, port = world.address(node)
+        print(f"{node}  PID {pid}  {host}:{port}")
     world.skew("n2", offset=-BEHIND)
     log = post_letters(world, 40)
 

@@ -24,7 +24,9 @@ half_a_file()
 # file of its own, and renames that file to `out-0` only when it is complete.
 #
 # In this lab, you build a small MapReduce system that produces the correct result even when its machines crash or
-# stall.
+# stall. In the installed course, some of the checks run the coordinator, the workers and the file server as
+# operating-system processes that communicate over TCP sockets. So does the experiment at the end, which prints each
+# node's process ID (PID) and port.
 
 # %% [markdown]
 # ## Primer: how MapReduce works
@@ -467,10 +469,10 @@ check("lab07", Worker, Coordinator, only="Coordinator", seed=seed, size=size)
 #
 # In this experiment, your nodes are real processes and the files are real files in a temporary folder. There are three
 # workers, and `DEAD` of them are killed while writing a file. They never restart. To schedule these crashes before any
-# work begins, the cell makes your coordinator start the job only when a client sends `Wait`.
+# work begins, the first cell makes your coordinator start the job only when a client sends `Wait`.
 #
 # **Predict.** With `DEAD = 2`, does the job finish? What do the killed workers leave on disk, and which task reads it?
-# What happens with `DEAD = 3`? Run the two cells with both values.
+# What happens with `DEAD = 3`? Run the three cells with both values.
 
 # %% tags=["raises-exception"]
 from functools import cache, partial
@@ -479,8 +481,6 @@ from tempfile import TemporaryDirectory
 
 from ds101 import Cluster
 from ds101.labs.lab07 import PAGES, deploy
-
-DEAD = 2
 
 
 class OnDemand(Coordinator):
@@ -493,11 +493,22 @@ class OnDemand(Coordinator):
         super().wait(request, client)
 
 
+def start_cluster(nodes):
+    world = Cluster(nodes)
+    for node, pid in world.processes.items():
+        host, port = world.address(node)
+        print(f"{node}  PID {pid}  {host}:{port}")
+    return world
+
+
+# %% tags=["raises-exception"]
+DEAD = 2
+
 folder = cache(TemporaryDirectory)  # It lasts until you rerun this cell.
 doomed = ["n2", "n3", "n4"][:DEAD]
 books = [50 * page for page in 3 * PAGES]
 deploy_job = partial(deploy, OnDemand, 3 * [Worker], splits=books)
-with Cluster(deploy_job(folder=folder().name)) as world:
+with start_cluster(deploy_job(folder=folder().name)) as world:
     for worker in doomed:  # Crash after 100 storage writes and sends.
         world.crash(worker, during=Contents, effects=100)
     world.call(COORDINATOR, Wait(), timeout=10)

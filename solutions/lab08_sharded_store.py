@@ -29,6 +29,9 @@ paid_twice()
 # introduce the ideas. You will also use deduplication as in the exactly-once lab (lab02), but you need no code from any
 # other lab.
 #
+# In the installed course, some of the checks run the controller and the servers as operating-system processes that
+# communicate over TCP sockets. So does the experiment at the end, which prints each node's process ID (PID) and port.
+#
 # ### Configurations
 #
 # A hash of an account's name assigns it to one of a fixed number of shards. A **controller** maintains the shard map,
@@ -636,14 +639,24 @@ check("lab08", Bank, seed=seed, size=size)
 # **Predict.** With `DOWN = 1.0`, how long does Ada's transfer take? How long does Bob's read take? What would change if
 # Bob's read came first?
 
-# %% tags=["raises-exception"]
+# %%
 import time
 
 from ds101.labs.lab08 import ask
 
+
+def start_cluster(nodes):
+    world = Cluster(nodes)
+    for node, pid in world.processes.items():
+        host, port = world.address(node)
+        print(f"{node}  PID {pid}  {host}:{port}")
+    return world
+
+
+# %% tags=["raises-exception"]
 DOWN = 1.0
 
-with Cluster({CONTROLLER: Controller, "n1": Bank, "n2": Bank}) as world:
+with start_cluster({CONTROLLER: Controller, "n1": Bank, "n2": Bank}) as world:
     owners = world.call(CONTROLLER, Join("n2")).owners
     bands = [f"wristband {number}" for number in range(100)]
     here = next(b for b in bands if Bank.shard_of(b) == 0)

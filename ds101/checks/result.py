@@ -99,6 +99,8 @@ class CheckResult:
         printed: For a lab's failure that the debugger cannot record, the last lines that its run printed. Each is
             paired with the name of its node or an empty string. None means that the output is unknown.
         about: The event or operation that broke the rule, followed by any that show why it was wrong.
+        processes: The number of processes that a lab's check ran over TCP, without restarts and repeated attempts.
+            A run that several properties share counts for only one of them.
     """
 
     verdict: Verdict
@@ -124,6 +126,7 @@ class CheckResult:
     has_stock_hint: bool = field(default=False, repr=False, compare=False, kw_only=True)
     printed: tuple[tuple[str, str], ...] | None = field(default=None, repr=False, compare=False, kw_only=True)
     about: tuple[Event | Operation, ...] = field(default=(), repr=False, compare=False, kw_only=True)
+    processes: int = field(default=0, repr=False, compare=False, kw_only=True)
 
     @property
     def first_line(self) -> str:

@@ -2,7 +2,8 @@
 
 In a lab that is checked this way, each property has the options `cases`, `case` and `trial`, and optionally `simpler`
 (see `specification.PropertyOptions`). `trial(part, verbose)` returns a context manager that runs the student's part,
-and `check(trial, case)` runs one test case inside it.
+and `check(trial, case)` runs one test case inside it. A trial that uses TCP has the method `tcp_processes(cases)`,
+which returns the number of processes that it starts for that many cases.
 """
 
 from __future__ import annotations
@@ -97,7 +98,7 @@ def _check_property(prop: Property, parts: Parts, effort: Effort, verbose: bool)
             try_case = partial(_try_case, prop, trial, output)
             if replayed is None:
                 cases_by_seed = (prop.data["cases"](random, effort.size) for random in effort.generators(prop.title))
-                result = _search(prop, try_case, chain.from_iterable(cases_by_seed))
+                result = _search(prop, trial, try_case, chain.from_iterable(cases_by_seed))
             else:
                 result = try_case(replayed)
     except (Mistake, NodeError) as error:  # The part could not be pickled, or it crashed while it was being loaded.
@@ -110,7 +111,7 @@ def _check_property(prop: Property, parts: Parts, effort: Effort, verbose: bool)
     return result if runner_of(parts[part_name]) is None else replace(result, printed=None)
 
 
-def _search(prop: Property, try_case: TryCase, cases: Iterator[Any]) -> CheckResult:
+def _search(prop: Property, trial: Any, try_case: TryCase, cases: Iterator[Any]) -> CheckResult:
     last = inconclusive("No test cases were generated for this property.")
     undecided: CheckResult | None = None
     count = 0
@@ -121,7 +122,8 @@ def _search(prop: Property, try_case: TryCase, cases: Iterator[Any]) -> CheckRes
             return replace(failure, looked=counted(count, "case"))
         if last.verdict is Verdict.INCONCLUSIVE:
             undecided = last
-    return replace(last if undecided is None else undecided, looked=counted(count, "case"))
+    processes = trial.tcp_processes(count) if hasattr(type(trial), "tcp_processes") else 0
+    return replace(last if undecided is None else undecided, looked=counted(count, "case"), processes=processes)
 
 
 def _shrink_case(prop: Property, try_case: TryCase, case: Any, finding: CheckResult) -> CheckResult:

@@ -122,8 +122,8 @@ def time_left(deadline: float) -> float:
 def running(serve: Callable[[socket.socket, float], Any], timeout: float = 1.0) -> Iterator[Address]:
     """Run a server in a separate process for the duration of a `with` block.
 
-    If the server raises an exception, it is reported at the end of the block with the line that
-    raised it.
+    This prints the server's process ID and address. If the server raises an exception, it is reported at the end of
+    the block with the line that raised it.
 
     Args:
         serve: The server, which is called as `serve(listener, timeout)`.
@@ -134,6 +134,7 @@ def running(serve: Callable[[socket.socket, float], Any], timeout: float = 1.0) 
     """
     server, address = hosted(serve, timeout)
     with server:
+        print(f"server  PID {server.pid}  {address[0]}:{address[1]}")
         yield address
 
 

@@ -425,3 +425,11 @@ def test_options_can_be_given_and_read_by_their_former_names():
     assert former.data.get("live")
     assert "worlds" in former.data
     assert "story" not in former.data
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize(("kind", "count"), [("processes", 2), ("simulation", 0)])
+def test_only_real_processes_are_counted_and_a_shared_run_counts_once(kind, count) -> None:
+    asked = [replace(UNIQUENESS, title=title, check=lambda _: holds()) for title in ("first", "second")]
+    results = results_of(Metronome, asked, Effort(worlds=frozenset({kind})))
+    assert sum(result.processes for result in results.values()) == count

@@ -75,6 +75,10 @@ class Client(DependentPart):
         super().__init__(exchange)
         self.worker = worker
 
+    def tcp_processes(self, cases: int) -> int:
+        """Return the number of processes for these test cases, which share one worker."""
+        return min(cases, 1)
+
     def exchange(self, address: Address, *messages: str, timeout: float, buffer: int = 0) -> Outcome:
         """Exchange these messages over one new connection, and return the outcome."""
         return self.worker.ask(address, messages, timeout, buffer, self.replacements, timeout=timeout + STALL_TIMEOUT)

@@ -81,6 +81,10 @@ SERVES_NEXT_CLIENT = Requirement(
 class Server(DependentPart):
     """A student's `serve`, which runs in a new process for each test case."""
 
+    def tcp_processes(self, cases: int) -> int:
+        """Return the number of processes for these test cases."""
+        return cases
+
     @contextmanager
     def started(self, timeout: float) -> Iterator[tuple[Process, Address]]:
         """Start the server with this timeout, and yield its process and its address."""
