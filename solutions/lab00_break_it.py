@@ -24,8 +24,10 @@ noors_run()
 #
 # ## System model
 #
-# From here on, the node is a real process on your computer, and clients reach it over TCP. The network loses no messages.
-# The node may crash and restart, in which case it loses its attributes but keeps the contents of `self.storage`.
+# From here on, the node is a real process on your computer, and clients reach it over TCP. A process is a running
+# program to which the operating system gives its own memory, and a socket is its end of a TCP connection. The network
+# loses no messages. The node may crash and restart, in which case it loses its attributes but keeps the contents of
+# `self.storage`.
 #
 # ## The working node
 #
@@ -65,6 +67,50 @@ class Counter(Node):
 
 
 # %% [markdown]
+# ### Operate the node
+#
+# The next cell starts `Counter` as a process, and the museum's door adds a visitor about once a second. The panel shows
+# two numbers for the node. The operating system identifies the process by its **process ID (PID)**, and clients connect
+# to its **port**, the number after the colon. In a terminal, `ds101 run lab00` starts the same service. Predict each
+# result before you try it.
+#
+# **1.** Press **Add** to add 100 visitors. Then press **Kill**, wait a few seconds, and press **Restart**. Which of the
+# PID, the port and the total will survive?
+#
+# <details><summary>Explanation</summary>
+#
+# The new process has a new PID, but it listens on the same port, so the door can find it. It reads the total from
+# storage. Each × marks a request that found no process. The door does not retry, so those visitors were never counted.
+# </details>
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab00", Counter)
+
+# %% [markdown]
+# **2.** Note the PID, and open a terminal (**File > New > Terminal**). Enter `kill -9 NUMBER`, or `taskkill /F /PID
+# NUMBER` on Windows, with the PID in place of `NUMBER`. This ends the process at once, with no chance to save anything.
+# Back in this tab, will **Restart** still recover the total?
+#
+# <details><summary>Explanation</summary>
+#
+# Yes. The handler stores the total before each reply, so there is nothing left to save. The **Kill** button ends the
+# process in the same way.
+# </details>
+#
+# **3.** Press **Pause**, which freezes the process, and then **Add**. After your request has timed out, press
+# **Resume**. Will the total include these 100 visitors?
+#
+# <details><summary>Explanation</summary>
+#
+# Yes. Your request was waiting for the process, which handled it after you had given up. A timeout does not mean that a
+# request has failed.
+# </details>
+
+# %% [markdown]
+# ### Test the node
+#
 # Our test repeats Noor's scenario: Ada adds 2, the node is killed and restarted, and Ada adds 3. The function returns the
 # replies and the **trace**, the record of the run, which a notebook displays as a space-time diagram.
 

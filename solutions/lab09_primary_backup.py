@@ -25,6 +25,9 @@ sold_twice()
 # The diagram "Waiting for the backup" in the story above shows synchronous replication: the primary replies only after
 # the backup has acknowledged the request.
 #
+# In this lab, each server runs as an operating-system process and communicates over TCP sockets. After Task 2, you will
+# kill the primary yourself. The checks also run the same code in simulations.
+#
 # ### Views say who is in charge
 #
 # The two servers cannot arrange a failover by themselves. If the network between them fails, each may conclude that
@@ -350,6 +353,36 @@ check("lab09", Replica, seed=seed, size=size)
 # </details>
 
 # %% [markdown]
+# ### Operate your store
+#
+# Once the check passes, the next cell starts the view service, the gateway and two of your servers as processes, while
+# clients book seats. The view service waits 2.5 seconds before it suspects a server, so that you can watch a failover.
+# In a terminal, `ds101 run lab09` starts the same service. Predict each result before you try it.
+#
+# **1.** Press **Write** to book seat C12. **Cut off** the primary, n3, which then reaches only the gateway, and wait
+# for view 2. How many servers claim to be the primary? Ask n3 and then n4 to **Read** C12. Which will answer?
+#
+# <details><summary>Explanation</summary>
+#
+# Both claim to be the primary, because n3 is still in view 1. Only n4 answers, and it has your booking. Your request
+# reaches n3 too, but n3 cannot reply without an acknowledgment from its backup.
+# </details>
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab09", Replica)
+
+# %% [markdown]
+# **2.** Let n3 **Rejoin**. Then **Kill** n4, and **Restart** it. Will either server take over?
+#
+# <details><summary>Explanation</summary>
+#
+# No. n3 is idle and has missed the bookings of view 2, and n4 has restarted empty. Either would sell seats twice, so
+# the view service promotes neither. Task 3 closes this gap.
+# </details>
+
+# %% [markdown]
 # ## Task 3 · Bring in a new backup
 #
 # After one failure, `Replica` has no redundancy left. Write `RecoveringReplica`, which restores it. The view service
@@ -450,6 +483,34 @@ check("lab09", RecoveringReplica, seed=seed, size=size)
 # </details>
 
 # %% [markdown]
+# ### Operate the recovering store
+#
+# This panel has three servers, so one of them is idle. Again, predict each result first.
+#
+# **1.** **Write** C12. **Kill** the primary, wait for the next view, and **Restart** the dead server. Repeat this until
+# you have killed all three. Can you still **Read** your booking?
+#
+# <details><summary>Explanation</summary>
+#
+# Yes. None of the original server processes is left, and the booking was never on disk. Each new backup received it by
+# state transfer.
+# </details>
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab09", RecoveringReplica)
+
+# %% [markdown]
+# **2.** **Pause** the backup. Will the primary keep serving?
+#
+# <details><summary>Explanation</summary>
+#
+# It stalls for about 2.5 seconds, because every request needs the backup's acknowledgment. The view service then makes
+# the idle server the backup, and service resumes after the state transfer.
+# </details>
+
+# %% [markdown]
 # ## Experiment: what a failover costs
 #
 # In this simulation, one client writes continuously to two of your servers, and the primary crashes after 0.4
@@ -473,13 +534,6 @@ plot_failover(Replica, timeouts=(2, 4, 8))
 # message delays instead of six, including the two between the client and the gateway. That extra round trip was the
 # price of durability, and a second crash would now lose everything.
 # </details>
-#
-# Finally, run three of your servers as real processes. After each append but the last, the cell waits for a backup to
-# be ready, kills the primary with SIGKILL, and restarts it. Nothing is saved to disk, so only state transfer can keep
-# the guest list alive.
-
-# %% tags=["raises-exception"]
-kill_primaries(RecoveringReplica, ["Ada", "Bob", "Eve", "Joe"])
 
 # %% [markdown]
 # ### Run your own simulation

@@ -28,6 +28,9 @@ counted_twice()
 # [Chapter 09](../../course/09-architectures.ipynb) with the CRDTs of
 # [Chapter 06](../../course/06-replication-and-consistency.ipynb).
 #
+# Each replica runs as an operating-system process and gossips over TCP sockets. You will operate five such processes
+# after Tasks 1 and 3. Large clusters run the same code in simulations.
+#
 # ### Gossip spreads the state
 #
 # In each round, every node sends its state to one other node, chosen at random. After one round, two nodes know a new
@@ -232,6 +235,36 @@ check("lab11", Rumor, seed=seed, size=size)
 # </details>
 
 # %% [markdown]
+# ### Operate your cluster
+#
+# Once the check passes, the next cell starts your `Rumor` as five processes, slowed to one round per second. Each row
+# shows the news that its node knows. Task 1 does not require storage, so a node that you kill may forget its news. In a
+# terminal, `ds101 run lab11` starts the same service. Predict each result before you try it.
+#
+# **1.** Press **Tell** to give n1 a news item. How many seconds will it take to reach all five nodes?
+#
+# <details><summary>Explanation</summary>
+#
+# It usually takes two to six seconds. The primer's estimate is log₂ 5 + ln 5, or about four rounds. Another item will
+# probably take a different route, because the peers are chosen at random.
+# </details>
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab11", Rumor)
+
+# %% [markdown]
+# **2.** **Cut off** n4 and n5, which can then reach only each other, and **Tell** n5 `concert`. When n4 knows it,
+# **Pause** n5 and let n4 **Rejoin**. Will the news reach the others without its source?
+#
+# <details><summary>Explanation</summary>
+#
+# Yes. n4 gossips everything that it knows, so the source no longer matters. Reaching n4 may take a while, because three
+# quarters of n5's messages go to the other side of the partition and are lost.
+# </details>
+
+# %% [markdown]
 # ## Task 2 · Build a replicated counter
 #
 # Write `Tally`, a subclass of your `Rumor`. It is a counter that supports both increments and decrements, which is
@@ -391,6 +424,35 @@ check("lab11", Basket, seed=seed, size=size)
 #
 # Use a dict that maps each tag to its item, or to `None` once it has been removed. In a merge, `None` wins. To get the
 # next tag, count the tags that this node has created. They are in storage, so a crash cannot cause a tag to be reused.
+# </details>
+
+# %% [markdown]
+# ### Operate the basket
+#
+# The next cell starts your `Basket` as five processes. Wait until all of them show `milk`, and again predict each
+# result first.
+#
+# **1.** **Cut off** n5, and ask it to **Add** `milk` again. Afterward, ask n1 to **Remove** `milk`, and wait until only
+# n5 has it. Will the milk stay when you let n5 **Rejoin**?
+#
+# <details><summary>Explanation</summary>
+#
+# Yes, and it returns to every node. The removal came later, but n1 had not observed n5's addition, so it canceled only
+# the original one.
+# </details>
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab11", Basket)
+
+# %% [markdown]
+# **2.** When all nodes agree, **Kill** n5, and ask n1 to **Remove** `milk` again. Then **Restart** n5, which still has
+# milk in its storage. Will the milk return this time?
+#
+# <details><summary>Explanation</summary>
+#
+# No. This removal observed n5's addition too. n5 may show milk for a few rounds, until the tombstone reaches it.
 # </details>
 
 # %% [markdown]

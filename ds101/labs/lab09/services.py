@@ -53,7 +53,7 @@ def _as_register(request: PerformAt, reply: Any) -> tuple[Any, Any]:
 class PrimaryBackup(BoxOffice):
     """A primary and one backup, which is never replaced."""
 
-    title = "The seat reservations"
+    title = "Imani's box office"
     servers: tuple[str, ...] = ("n3", "n4")
     backups = "first"
     reliable = (VIEW_SERVICE, GATEWAY)
@@ -80,6 +80,7 @@ class PrimaryBackup(BoxOffice):
     def observe(self, event: Event, /) -> None:
         if event.kind == "restart":
             self._views.pop(event.node, None)
+            self.answers.pop(event.node, None)  # A server restarts empty.
         elif event.kind == "deliver" and event.src == VIEW_SERVICE:
             self._views[event.node] = event.body["view"]["body"]
         elif event.kind == "log" and event.node == VIEW_SERVICE:

@@ -13,11 +13,11 @@ from ds101.labs.operating.service import Form, Query, Service
 class News(Service):
     """Five nodes that gossip slowly enough to watch, each with a client that keeps looking at it."""
 
-    title = "The news"
+    title = "The fundraiser's news"
     settings: ClassVar[Mapping[str, object]] = {"PERIOD": 1.0}
     clients = ("ada", "bob", "cem", "dev", "eve")
-    form = Form("news", "sale", key_label="", value_label="News", writes=("Tell",))
-    first_update = ("news", "open")
+    form = Form("news", "raffle", key_label="", value_label="News", writes=("Tell",))
+    first_update = ("news", "on air")
 
     def story(self, client: str, number: int, /) -> tuple[str, str | None]:
         return self.first_update if (client, number) == ("ada", 1) else ("", None)
@@ -37,7 +37,7 @@ class SharedBasket(News):
     """The same nodes with a set, from which items can also be removed."""
 
     title = "The shared basket"
-    form = Form("tea", "add", key_label="Item", value_label="", writes=("Add", "Remove"))
+    form = Form("milk", "add", key_label="Item", value_label="", writes=("Add", "Remove"))
     first_update = ("milk", "add")
 
     def call(self, node: str, query: Query, /) -> Call:
