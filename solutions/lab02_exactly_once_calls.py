@@ -11,6 +11,8 @@
 # Noor turns off the retries. That evening, 200 passengers ride for free, because a lost request now stays lost.
 #
 # *What would the server need to know in order to receive a request twice and charge the card only once?*
+#
+# Your server and ticket readers will run as operating-system processes that talk over TCP sockets.
 
 # %%
 from ds101.labs.lab02 import lost_reply
@@ -559,6 +561,42 @@ check("lab02", Server, Client, only="Client", seed=seed, size=size)
 # that reports the outcome and cleans up. Give up after about three quarters of the time. Only a `Cancelled` with the
 # current number leads to `Failed`, and `Deadline` leads to `Unknown`.
 # </details>
+
+# %% [markdown]
+# ## Experiment: operate your ticket readers
+#
+# Ada and Bo keep charging their cards at n2 and n3, and n4 is your reader. Each charge has a deadline of four seconds.
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab02", Server, Client)
+
+# %% [markdown]
+# **1. Predict.** Pause n1, press **Charge**, and resume n1 two seconds later. How many charges does **Read** show?
+#
+# <details><summary>Explanation 1</summary>
+#
+# It shows one. Your reader's retries wait in the server's socket. The server executes the first request, and answers
+# the rest from its deduplication table.
+# </details>
+#
+# **2. Predict.** Kill n1, press **Charge**, and wait for the outcome. Restart n1. Does **Read** show another charge?
+#
+# <details><summary>Explanation 2</summary>
+#
+# No. The outcome is `Unknown`, and the requests were lost. The earlier charge survives in storage.
+# </details>
+#
+# **3. Predict.** Repeat that with **Pause** and **Resume**. What changes?
+#
+# <details><summary>Explanation 3</summary>
+#
+# The outcome is again `Unknown`, but the server executes the waiting request when it resumes. The reader cannot tell
+# these cases apart, so it must not report `Failed`.
+# </details>
+#
+# In a terminal, `ds101 run lab02` starts the same service. **Read** always goes directly to the server.
 
 # %% [markdown]
 # ## Task 3 · Stay safe without a durable table

@@ -9,6 +9,8 @@
 # Not one server had crashed. A third rack could reach both of the others the whole time, but it was never asked.
 #
 # *How can a node notice a crash quickly without mistaking a slow peer or a bad link for one?*
+#
+# Your detectors will run as operating-system processes that watch each other over TCP sockets.
 
 # %%
 from ds101.labs.lab03 import false_alarm
@@ -213,6 +215,34 @@ check("lab03", FixedDetector, seed=seed, size=size)
 # A peer may crash before its first heartbeat, so `start` must set a `Silence` timer for every peer. A timer fires only
 # once, so `beat` must set `Round()` again.
 # </details>
+
+# %% [markdown]
+# ## Experiment: operate your detectors
+#
+# Each row shows one process and the peers that it suspects. Here, `TIMEOUT` is two seconds.
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab03", FixedDetector)
+
+# %% [markdown]
+# **1. Predict.** Kill n4 and pause n5. Can the others tell which one has crashed?
+#
+# <details><summary>Explanation 1</summary>
+#
+# No. Both are silent, so the others suspect both after about two seconds.
+# </details>
+#
+# **2. Predict.** Restart n4, resume n5, and cut off n1. Which nodes are suspected now, and by whom?
+#
+# <details><summary>Explanation 2</summary>
+#
+# New heartbeats clear the old suspicions. Then n1 suspects all four peers, and they all suspect n1. As in Imani's shop,
+# every node is suspected although all are running.
+# </details>
+#
+# In a terminal, `ds101 run lab03` starts the same processes. After Task 4, try `Swim` in a new cell there.
 
 # %% [markdown]
 # ## Task 2 · Learn from false suspicions
@@ -568,7 +598,7 @@ check("lab03", Swim, seed=seed, size=size)
 # suspect the crashed one? Run the cell, and then try other seeds and sizes.
 
 # %% tags=["raises-exception"]
-from ds101.labs.lab03 import crash_and_restart, detection_times
+from ds101.labs.lab03 import detection_times
 
 detection_times([FixedDetector, Prober, Swim], n=20, seed=1)
 
@@ -583,12 +613,6 @@ detection_times([FixedDetector, Prober, Swim], n=20, seed=1)
 # If your `Prober` curve is a single step, all of your nodes probe their peers in the same order, and `Swim` has to wait
 # for that step too. Give each node its own random order, and run the experiment again.
 # </details>
-#
-# Finally, run your `Swim` on four real processes. The next cell kills n4 with `SIGKILL` and restarts it about 0.7
-# seconds later. The new process remembers nothing. How does it convince the others that it is back?
-
-# %% tags=["raises-exception"]
-crash_and_restart(Swim)
 
 # %% [markdown]
 # ## Reflection

@@ -10,6 +10,8 @@
 # seconds. The site stays down until the lunch rush is over, with every server working as hard as it can.
 #
 # *How should a balancer choose a server, and when should it try again?*
+#
+# Your balancer and its backends will run as operating-system processes that talk over TCP sockets.
 
 # %%
 from ds101.labs.lab04 import dead_backend
@@ -327,6 +329,36 @@ check("lab04", Balancer, seed=seed, size=size)
 # `self.outstanding.pop((id, attempt), None)` returns the backend the first time and `None` after that. If both `relay`
 # and `expire` begin with it, only the first of them replies, and duplicates do no harm.
 # </details>
+
+# %% [markdown]
+# ## Experiment: operate your balancer
+#
+# Four customers keep requesting pages. The row of n1 marks each `Failed` as refused. Here, `PERIOD` is 0.4 seconds.
+
+# %% tags=["raises-exception"]
+from ds101.labs import operate
+
+operate("lab04", Balancer)
+
+# %% [markdown]
+# **1. Predict.** Kill n2. Does every fourth request fail from now on?
+#
+# <details><summary>Explanation 1</summary>
+#
+# No. The few requests that go to n2 before the health checks notice its silence time out. After that, the other three
+# backends share the work.
+# </details>
+#
+# **2. Predict.** Cut off the other three backends, wait three seconds, and press **Read**. How long does the reply
+# take?
+#
+# <details><summary>Explanation 2</summary>
+#
+# `Failed` arrives at once. No backend is healthy, so the balancer makes no attempt. If you restart n2, its first `Pong`
+# restores the service.
+# </details>
+#
+# In a terminal, `ds101 run lab04` starts the same service. After Task 3, try `Retrying` in a new cell there.
 
 # %% [markdown]
 # ## Task 2 · Route around slow backends

@@ -1,0 +1,105 @@
+"""The server and its ticket readers, which students operate once they have written both."""
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import Any
+
+from ds101.errors import Mistake
+from ds101.event import Event
+from ds101.history import Call, Operation
+from ds101.labs.lab02.given import SERVER, Charge, Charges, Done, Read
+from ds101.labs.operating.service import Chip, Form, Query, Role, Service
+from ds101.labs.stages.extra_messages import ROUTER, Router
+from ds101.labs.stages.student_nodes import with_settings
+from ds101.model.node import Node
+
+
+class Fares(Service):
+    """A server, and a reader each for Ada, Bo and the user, because a reader serves one passenger at a time."""
+
+    title = "The fares"
+    needs = ("Server",)
+    reliable = ("n2", "n3", "n4")
+    entrances = ("n2", "n3")
+    targets = ("n4",)
+    clients = ("ada", "bo")
+    timeout = 10.0
+    form = Form("mine", "charge", key_label="Card", value_label="", writes=("Charge",))
+    promise = "at most once"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._requested: Counter[str] = Counter()  # The operations that have begun, by card.
+        self._pending: dict[str, Query] = {}  # The operation in progress, by reader.
+        self._replies: dict[str, Event] = {}  # The first reply to the latest operation, by card.
+
+    def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
+        server, client = (with_settings(part, **{ROUTER: Router((), __name__, fixed_replies=True)}) for part in parts)
+        return {SERVER: server} | dict.fromkeys(self.reliable, client)
+
+    def story(self, client: str, _: int, /) -> tuple[str, str | None]:
+        return client, "charge"
+
+    def call(self, node: str, query: Query, /) -> Call:
+        if query.value is None:
+            return Call(SERVER, Read(query.key))
+        if query.key in self.clients and query.key != query.client:  # `observe` assumes one reader per card.
+            raise Mistake("That card is another passenger's. Choose another name.")
+        if self._pending.setdefault(node, query) != query:
+            raise Mistake(f"{node} is still busy with your previous charge.")
+        return Call(node, Charge(query.key, within=4.0))
+
+    def is_served(self, reply: Any, request: Any, /) -> bool:
+        return isinstance(reply, Done if isinstance(request, Charge) else Charges)
+
+    def began(self, query: Query, _: Operation, /) -> None:
+        self._requested[query.key] += query.value is not None
+
+    def ended(self, query: Query, operation: Operation, /) -> None:
+        reply = operation.reply
+        if query.value is not None:
+            del self._pending[operation.node]
+            outcome = f"Done, {reply.card}: {reply.charges}" if isinstance(reply, Done) else type(reply).__name__
+            self.answers[operation.node] = [] if reply is None else [outcome]
+        if isinstance(reply, Done | Charges) and reply.charges > self._requested[reply.card]:
+            self.violation = self.violation or [
+                f"Too many charges: At {operation.ended:.1f} s, a passenger received {reply}.",
+                f"By then, passengers had asked for only {self._requested[reply.card]} on that card.",
+            ]
+
+    def observe(self, event: Event, /) -> None:
+        """Compare successive replies, because in the total, a lost charge would hide a repeated one."""
+        if (event.kind, event.type) != ("deliver", "Reply") or "card" not in event.body:
+            return
+        earlier = self._replies.setdefault(event.body["card"], event)
+        operations = event.body["number"] - earlier.body["number"]
+        if operations > 0 and event.node == earlier.node:
+            self._replies[event.body["card"]] = event
+            if event.body["charges"] - earlier.body["charges"] > operations:
+                self.violation = self.violation or [f"Too many charges: {_describe(event)}", _describe(earlier)]
+
+    def shows_work(self, event: Event, /) -> bool:
+        return (event.kind, event.type) == ("send", "Reply")
+
+    def role(self, node: str, /) -> Role:
+        return Role({SERVER: "server", "n4": "your reader"}.get(node, "reader"))
+
+    def chips(self, node: str) -> list[Chip]:
+        return [Chip(text, color=2 if text.startswith("Done") else 3) for text in self.answers.get(node, ())]
+
+
+class VolatileFares(Fares):
+    """The same readers with a server that loses its totals in a crash."""
+
+    needs = ("Client",)
+
+    def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
+        return super().nodes(parts[::-1])
+
+
+def _describe(reply: Event) -> str:
+    result = "operation {number} brought the total of {card!r} to {charges}".format_map(reply.body)
+    return f"At {reply.at:.1f} s, the server replied to {reply.node} that {result}."
+
+
+SERVICES = {"Client": Fares, "VolatileServer": VolatileFares}
