@@ -51,7 +51,7 @@ class DepartureBoard(Service):
 
     def __init__(self) -> None:
         super().__init__()
-        self._texts = {"n1": "Platform 4", "n2": "Platform 9"}
+        self._values = {"n1": "Platform 4", "n2": "Platform 9"}
         self._holder = ""
         self._newest: Event | None = None  # The latest accepted write.
         self._arrived: dict[str, tuple[Event, Event | None]] = {}  # Each unanswered write, and `_newest` at that time.
@@ -61,7 +61,7 @@ class DepartureBoard(Service):
         return dict.fromkeys(self.targets, holder) | {LOCK: lock, STORE: store}
 
     def story(self, client: str, _: int, /) -> tuple[str, str | None]:
-        return "board", self._texts[self.targets[self.clients.index(client) % 2]]
+        return "board", self._values[self.targets[self.clients.index(client) % 2]]
 
     def call(self, node: str, query: Query, /) -> Call:
         return Call(STORE, Read()) if query.value is None else Call(node, Save(query.value))
@@ -71,7 +71,7 @@ class DepartureBoard(Service):
 
     def began(self, query: Query, operation: Operation, /) -> None:
         if query.value is not None and operation.node == self._holder:
-            self._texts[operation.node] = query.value  # Overwriting the user's text would look like a lost write.
+            self._values[operation.node] = query.value  # Overwriting the user's text would look like a lost write.
 
     def observe(self, event: Event, /) -> None:
         match event.kind, event.type, event.body:
