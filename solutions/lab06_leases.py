@@ -151,7 +151,7 @@ lease_timeline()
 # property fails. **When you change a class, rerun the cells below it.**
 
 # %%
-from ds101 import on
+from ds101 import Cluster, on
 from ds101.labs import NotYet, check
 from ds101.labs.lab06 import (
     LOCK,
@@ -481,36 +481,48 @@ check("lab06", Store, LockService, Holder, only="Holder", seed=seed, size=size)
 # </details>
 
 # %% [markdown]
-# ## Experiment: operate your departure board
+# ## Experiment: a delayed write
 #
-# Clients keep asking n1 to save *Platform 4* and n2 to save *Platform 9*. A lease lasts three seconds, and the holder
-# with the latest grant is highlighted. If you save a text there, its clients adopt it. The panel delays each write
-# inside its holder for about a second, so that you can pause a holder that has already checked its lease.
+# Now replay Nadia's morning with your code, running as four real processes. Whichever of n1 and n2 gets the lock first
+# sends *Platform 4* and is partitioned from the lock service. The experiment emulates the frozen machine by holding
+# that write back in the network. After `LATE` seconds, a client asks the other node to write *Platform 9*, and then the
+# first write is released.
+#
+# **Predict.** A lease lasts 0.5 seconds. With `LATE = 1.0`, which of the two writes is accepted, and what does the
+# store show at the end? What changes with `LATE = 0.2`? Run the cell with both values.
 
 # %% tags=["raises-exception"]
-from ds101.labs import operate
+LATE = 1.0
 
-operate("lab06", Store, LockService, Holder)
+deployment = {LOCK: LockService, "n1": Holder, "n2": Holder, STORE: Store}
+with Cluster(deployment) as world:
+    print("Process IDs:", world.processes)
+    arrival = ("deliver", "Granted")
+    world.wait_until(
+        lambda: arrival in [(event.kind, event.type) for event in world.trace],
+        timeout=10,
+    )
+    old = next(event.dst for event in world.trace if event.type == "Granted")
+    new = "n2" if old == "n1" else "n1"
+    with world.hold_back(old, STORE), world.partition([old], [LOCK]):
+        text = world.start(old, Save("Platform 4"))
+        world.wait(LATE)
+        print(f"Platform 9, by {new}:", world.call(new, Save("Platform 9")))
+    print(f"Platform 4, by {old}:", text.result())
+    print("the store shows:    ", world.call(STORE, Read()))
 
 # %% [markdown]
-# **1. Predict.** Pause the highlighted holder until the store's text changes, and then resume it. What happens to its
-# delayed write?
+# <details><summary>Explanation</summary>
 #
-# <details><summary>Explanation 1</summary>
+# With `LATE = 1.0`, the first lease has expired and the other node holds the lock with a higher token. The store
+# accepts *Platform 9* and then refuses the delayed write.
 #
-# The store refuses it, because the other holder has written with a higher token. To see what Nadia saw, temporarily
-# make your store accept every token, and try again.
+# With `LATE = 0.2`, the first lease is still valid, even though its holder can no longer reach the service. The other
+# node refuses its client's request, and the store accepts *Platform 4*. (On a very busy machine, the lease may expire
+# in this case too.)
+#
+# To see what Nadia saw, temporarily make your store accept every token, and run the experiment again with `LATE = 1.0`.
 # </details>
-#
-# **2. Predict.** Kill the lock service, n8. When do the writes stop? Restart it. When do they continue?
-#
-# <details><summary>Explanation 2</summary>
-#
-# They stop after about three seconds, when the lease expires. Unless the restarted service has stored who held the
-# lock, it must wait for a whole lease period before it grants the lock again.
-# </details>
-#
-# In a terminal, `ds101 run lab06` starts the same service. **Read** always goes directly to the store.
 
 # %% [markdown]
 # ## Reflection

@@ -1,7 +1,5 @@
 """The process of a node that stays running as a service, possibly on a computer that several people share."""
 
-from __future__ import annotations
-
 from ds101.cluster.node_process import NodeProcess
 
 

@@ -50,13 +50,15 @@ class ReplicatedLogs:
 
     Args:
         from_messages: Whether to reconstruct the state from messages, which requires a complete trace.
+        read_mark: The text to put after the key of an entry that only reads it.
     """
 
-    def __init__(self, *, from_messages: bool = True) -> None:
+    def __init__(self, *, from_messages: bool = True, read_mark: str = "") -> None:
         self.replicas: dict[str, Replica] = {}
         self.history: list[tuple[int, Replica]] = []  # Each change, with a row that belongs to its node.
         self.has_roles = self.has_logs = False
         self._from_messages = from_messages
+        self._read_mark = read_mark
         self._captions: dict[Any, tuple[int, str]] = {}  # The last row and the caption of each step.
         self._delivered: dict[str, Event] = {}  # The latest message that each node has received.
 
@@ -125,7 +127,7 @@ class ReplicatedLogs:
             start, entries, committed = 0, list(self.replicas[message.src].entries[:end]), end
         elif _is_index(body.get("prev_log_index")) and _is_index(body.get("leader_commit")) and "entries" in body:
             start, committed = body["prev_log_index"], body["leader_commit"]
-            entries = [_entry(entry) for entry in body["entries"]]
+            entries = [_entry(entry, self._read_mark) for entry in body["entries"]]
             self.has_logs = True
         else:
             return replica
@@ -145,11 +147,11 @@ def _is_index(value: Any) -> TypeGuard[int]:
     return isinstance(value, int) and 0 <= value <= MAX_INDEX
 
 
-def _entry(fields: Any) -> Entry:
+def _entry(fields: Any, read_mark: str) -> Entry:
     """Return the term of an entry in a message, and the key of its request."""
     match fields:
-        case {"term": int(term), "request": {"body": {"key": key}}}:
-            return term, _label(key)
+        case {"term": int(term), "request": {"body": {"key": key} as request}}:
+            return term, _label(key) + (read_mark if request.get("value") is None else "")
         case {"term": int(term), "request": None}:
             return term, "no-op"
         case {"term": int(term)}:

@@ -18,6 +18,7 @@ from ds101.labs.editing.file_format import Section, marker, statements_in
 Cell = dict[str, Any]
 
 FROM_FILE = "ds101_from_file"  # A cell with this metadata belongs to the file, whatever it contains.
+PANEL = re.compile(r"(from ds101\.labs import operate\s+)?operate\(.*\)")
 PICTURE = re.compile(r"from ds101[\w.]* import (\w+)\n+\1\(\)")
 EXTRA_CHECK = re.compile(r"(seed, size = .*\s+)?check\(.*(\n[ )].*)*")
 HEADING = re.compile(r"^## ", re.MULTILINE)
@@ -167,7 +168,7 @@ def _can_define(cell: Cell) -> bool:
     source = _source(cell).strip()
     if _name(cell):
         return bool(_role(cell).get("solution") or not _role(cell).get("grade"))
-    return bool(source) and not PICTURE.fullmatch(source) and not EXTRA_CHECK.fullmatch(source)
+    return bool(source) and not any(pattern.fullmatch(source) for pattern in (PANEL, PICTURE, EXTRA_CHECK))
 
 
 def _new_cell(cells: list[Cell]) -> Cell:

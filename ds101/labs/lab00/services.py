@@ -1,7 +1,5 @@
 """The museum's counter, which is a student's first process."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any

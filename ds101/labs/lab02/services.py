@@ -9,7 +9,6 @@ from ds101.event import Event
 from ds101.history import Call, Operation
 from ds101.labs.lab02.given import SERVER, Charge, Charges, Done, Read
 from ds101.labs.operating.service import Chip, Form, Query, Role, Service
-from ds101.labs.stages.extra_messages import ROUTER, Router
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.node import Node
 
@@ -25,6 +24,7 @@ class Fares(Service):
     clients = ("ada", "bo")
     timeout = 10.0
     form = Form("mine", "charge", key_label="Card", value_label="", writes=("Charge",))
+    refusal = "failed or unknown"
     promise = "at most once"
 
     def __init__(self) -> None:
@@ -34,7 +34,7 @@ class Fares(Service):
         self._replies: dict[str, Event] = {}  # The first reply to the latest operation, by card.
 
     def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
-        server, client = (with_settings(part, **{ROUTER: Router((), __name__, fixed_replies=True)}) for part in parts)
+        server, client = map(with_settings, parts)
         return {SERVER: server} | dict.fromkeys(self.reliable, client)
 
     def story(self, client: str, _: int, /) -> tuple[str, str | None]:
@@ -88,18 +88,9 @@ class Fares(Service):
         return [Chip(text, color=2 if text.startswith("Done") else 3) for text in self.answers.get(node, ())]
 
 
-class VolatileFares(Fares):
-    """The same readers with a server that loses its totals in a crash."""
-
-    needs = ("Client",)
-
-    def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
-        return super().nodes(parts[::-1])
-
-
 def _describe(reply: Event) -> str:
     result = "operation {number} brought the total of {card!r} to {charges}".format_map(reply.body)
     return f"At {reply.at:.1f} s, the server replied to {reply.node} that {result}."
 
 
-SERVICES = {"Client": Fares, "VolatileServer": VolatileFares}
+SERVICES = {"Client": Fares}

@@ -6,10 +6,9 @@ from typing import Any
 
 from ds101.event import Event
 from ds101.history import Call
-from ds101.labs.lab04.given import Forward, Ping, Request, Response, stable_hash
+from ds101.labs.lab04.given import Request, Response, stable_hash
 from ds101.labs.lab04.harness import BALANCER, Backend
 from ds101.labs.operating.service import Chip, Form, Query, Role, Service
-from ds101.labs.stages.extra_messages import ROUTER, Router
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.node import Node
 
@@ -31,8 +30,7 @@ class Website(Service):
         self._served: Counter[str] = Counter()
 
     def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
-        router = Router(tuple((name, (Forward, Ping)) for name in BACKENDS), __name__, fixed_replies=True)
-        return {BALANCER: with_settings(parts[0], PERIOD=0.4, **{ROUTER: router})} | dict.fromkeys(BACKENDS, Backend)
+        return {BALANCER: with_settings(parts[0], PERIOD=0.4)} | dict.fromkeys(BACKENDS, Backend)
 
     def story(self, client: str, number: int, /) -> tuple[str, str | None]:
         return f"{client}{number % 10}", None

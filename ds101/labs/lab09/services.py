@@ -1,7 +1,5 @@
 """The primary-backup store, which students operate once it has a backup."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The pharmacy and the shopping list, which students operate once their stores work."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.checks.registers import Register

@@ -1,7 +1,5 @@
 """The news and the basket, which students can watch spreading by gossip."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The election, which students operate once their leader sends heartbeats."""
 
-from __future__ import annotations
-
 from ds101.event import Event
 from ds101.labs.operating.raft import RaftService
 from ds101.labs.operating.service import Chip

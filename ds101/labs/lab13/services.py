@@ -1,7 +1,5 @@
 """The box office, which students operate once their store works."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.history import Call
@@ -16,7 +14,7 @@ class ReplicatedBoxOffice(RaftService, BoxOffice):
     """Five Raft nodes, whose clients look for the leader."""
 
     title = "Mara's box office"
-    caption = "Log (solid: committed)"
+    caption = "Log (solid: committed, ?: read)"
     fails_over = True
     model = STORE_MODEL
 

@@ -1,7 +1,5 @@
 """The capstone's store as a service."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.history import Call

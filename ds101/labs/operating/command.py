@@ -1,7 +1,5 @@
 """`ds101 run`, which runs a service from a terminal and prints what happens to it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, suppress

@@ -4,8 +4,6 @@ One background thread starts the processes, injects the user's faults and follow
 working while the notebook runs other cells, and a node that is slow to start cannot block the kernel.
 """
 
-from __future__ import annotations
-
 import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Sequence
@@ -17,6 +15,8 @@ from ds101.cluster.private_process import PrivateNodeProcess
 from ds101.errors import Ds101Error
 from ds101.labs.operating.service import Service
 from ds101.labs.operating.traffic import Traffic
+from ds101.labs.stages.extra_messages import extended_types, with_given_type
+from ds101.labs.stages.harness_nodes import adapt_nodes
 from ds101.model.node import Node
 from ds101.output.capture import Tail, diverted_to
 from ds101.text import plain
@@ -53,7 +53,9 @@ class Deployment:
 
     def __init__(self, service: Service, parts: Sequence[type[Node]]) -> None:
         self._service = service
-        self._cluster = PrivateCluster(service.nodes(parts), seed=0, first_port=0, trace_limit=TRACE_LIMIT)
+        nodes = adapt_nodes(tuple(parts), __name__, (), service.nodes(parts))  # The checks allow the same messages.
+        self._cluster = PrivateCluster(nodes, seed=0, first_port=0, trace_limit=TRACE_LIMIT)
+        self._given_types = extended_types(nodes, self._cluster.types)
         self._stopped = threading.Event()
         self.traffic = Traffic(service, self._cluster, self._stopped)
         self.summary: dict[str, Any] = {}
@@ -140,13 +142,13 @@ class Deployment:
                 announce(f"You killed {node} (PID {self._pid(node)}).")
             case "restart", "crashed":
                 cluster.revive(node)
-                announce(f"You restarted {node}. It has the same storage, and the new PID {self._pid(node)}.")
+                announce(f"You restarted {node} as PID {self._pid(node)}. It remembers only its self.storage.")
             case "pause", "running":
                 cluster.pause(node)
                 announce(f"You paused {node} (PID {self._pid(node)}).")
             case "resume", "paused":
-                cluster.resume(node)
                 announce(f"You resumed {node}.")
+                cluster.resume(node)
             case "cut", _ if node not in self._cut_off:
                 self._partition(self._cut_off | {node})
                 healed = "" if self._cut_off else " All nodes are there now, so it has healed."
@@ -178,7 +180,7 @@ class Deployment:
         # A link's weight fades within a second of its last message.
         self._links = {link: weight / 2 for link, weight in self._links.items() if weight > 0.2}
         for event in sorted(events, key=lambda event: event.at):
-            self._service.observe(event)
+            self._service.observe(with_given_type(event, self._given_types))
             if self._service.shows_work(event):
                 self.traffic.marks.append((event.at, event.node, "served", False))
             if event.kind == "deliver":

@@ -4,8 +4,6 @@ It listens on the loopback interface. Web pages and the other users of a shared 
 every path begins with a secret. `/SECRET/` is the panel's page.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import sys

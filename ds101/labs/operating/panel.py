@@ -91,14 +91,6 @@ class Panel:
         if deployment is None or deployment.ended or not deployment.summary:
             return "down", f"{NOT_RUNNING} The panel says why."
         status, text = deployment.traffic.ask(node, key, value)
-        server = deployment.traffic.server
-        if (
-            status != "served"
-            and self.service.fails_over
-            and server not in ("", node)
-            and not deployment.traffic.outage
-        ):
-            text += f"\nTry {server}, which served the latest request."
         return status, f"{node}: {text}"
 
     def _ask_for_page(self, deployment: Deployment, node: str, key: str, value: str | None) -> None:
@@ -138,6 +130,7 @@ class Panel:
             "title": service.title,
             "part": self.name,
             "caption": service.caption,
+            "refusal": service.refusal,
             "hasClients": bool(service.clients),
             "failsOver": service.fails_over,
             "form": service.form and asdict(service.form),

@@ -1,7 +1,5 @@
 """The base of the services whose rows show Raft's roles, terms and logs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 
@@ -19,7 +17,7 @@ class RaftService(Service):
 
     def __init__(self) -> None:
         super().__init__()
-        self._logs = ReplicatedLogs()
+        self._logs = ReplicatedLogs(read_mark="?")
 
     def observe(self, event: Event, /) -> None:
         self._logs.add(event, 0)

@@ -1,7 +1,5 @@
 """What a lab declares so that students can operate its parts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar, NamedTuple
@@ -76,6 +74,7 @@ class Service:
         fails_over: Whether a client retries at the next entrance until it is served.
         form: The user's own requests, if there are any.
         caption: The heading of the column of chips.
+        refusal: What the legend calls a reply that does not serve its request.
         promise: The property that is checked, or "" if there is none or if the check cannot decide it.
         violation: The sentences that describe the first violation of that property.
         notice: A sentence about the service's condition that the page should display.
@@ -95,6 +94,7 @@ class Service:
     fails_over = False
     form: Form | None = None
     caption = "Latest answer"
+    refusal = "refused"
     promise = ""
     violation: Sequence[str] = ()
     notice = ""

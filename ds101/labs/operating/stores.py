@@ -1,7 +1,5 @@
 """The bases of the services that are key-value stores, and the check of their linearizability while they run."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from ds101.checks.budget import Budget

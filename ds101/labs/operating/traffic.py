@@ -1,7 +1,5 @@
 """The requests of the story's clients and of the user. Each client has a thread, because a call blocks."""
 
-from __future__ import annotations
-
 import itertools
 import threading
 from collections import deque
@@ -112,6 +110,9 @@ class Traffic:
         if answer.status == "served":
             self._idle_identities.append((client, number + 1))
         self.announce(f"You asked {node} {self._wording(query)}: {answer.text}")
+        has_other_server = self.server not in ("", node) and not self.outage
+        if answer.status != "served" and self._service.fails_over and has_other_server:
+            answer = Answer(answer.status, f"{answer.text} (try {self.server})")
         self.reply = f"{node}: {answer.text}"
         return answer
 

@@ -104,15 +104,16 @@ def with_given_types(run: Run) -> Run:
     given = extended_types(run.classes, run.types)
     if not given:
         return run
+    return replace(run, trace=run.trace.with_events(with_given_type(event, given) for event in run.trace))
 
-    def convert(event: Event) -> Event:
-        kind = given.get((event.src, event.type))
-        if kind is None:
-            return event
-        body = event.body if NOT_KEPT in event.body else _fields_in(kind, event.body)
-        return replace(event, type=kind.__name__, body=body)
 
-    return replace(run, trace=run.trace.with_events(map(convert, run.trace)))
+def with_given_type(event: Event, given: Mapping[tuple[str, str], type[Any]]) -> Event:
+    """Return an event as it appears to the lab, given the result of `extended_types`."""
+    kind = given.get((event.src, event.type))
+    if kind is None:
+        return event
+    body = event.body if NOT_KEPT in event.body else _fields_in(kind, event.body)
+    return replace(event, type=kind.__name__, body=body)
 
 
 class GivenTypesView:

@@ -50,7 +50,7 @@ def nodes_for(stage: Any, parts: Parts, known_types: Collection[type] = ()) -> N
     """
     nodes = _built_nodes(stage, parts)
     student_classes = tuple(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node))
-    adapt = partial(_adapt, student_classes, getattr(stage.nodes, "__module__", ""), known_types)
+    adapt = partial(adapt_nodes, student_classes, getattr(stage.nodes, "__module__", ""), known_types)
     if callable(nodes) and not isinstance(nodes, type):
         return partial(_build, nodes, adapt)
     adapted: Classes = adapt(nodes)
@@ -88,7 +88,9 @@ def _build(nodes: Callable[[Settings], Classes], adapt: Callable[[Classes], Clas
     return adapt(nodes(settings))
 
 
-def _adapt(student_classes: tuple[type[Node], ...], lab_module: str, known_types: Collection[type], nodes: Any) -> Any:
+def adapt_nodes(
+    student_classes: tuple[type[Node], ...], lab_module: str, known_types: Collection[type], nodes: Any
+) -> Any:
     """Return subclasses of the nodes. Anything that is not a node class is left for the runtime to reject."""
     classes = nodes if isinstance(nodes, Mapping) else {"": nodes}
     if not all(isinstance(cls, type) and issubclass(cls, Node) for cls in classes.values()):

@@ -143,7 +143,7 @@ class Live {
     this.script = update.script;
     this.line.textContent = update.script.split("\n").findLast((line) => !/world\.(wait|step)\(/.test(line));
     view.show();
-    if (!view.playing && !update.real) view.updateStatus();
+    if (!view.playing && (update.acted || !update.real)) view.updateStatus();
     this.callback = undefined;
     if (callback) callback();
   }

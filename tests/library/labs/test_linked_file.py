@@ -62,6 +62,7 @@ def test_an_untouched_starter_changes_no_cell(lab):
     copied = start(notebook)
     assert copied.cells == notebook.cells
     assert copied.metadata.ds101 == notebook.metadata.ds101
+    assert "operate(" not in text()
 
 
 def test_a_starter_overwrites_no_file():

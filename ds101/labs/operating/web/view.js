@@ -10,10 +10,10 @@ const PAGE = `<div class="frame ended">
 <button class="power" hidden></button></header>
 <div class="rows"><canvas aria-hidden="true"></canvas></div>
 <div class="row key"><span class="caption"></span><span>Last 20 s<span class="marks">:
-<b style="color:var(--t2)">▮</b>served<b style="color:var(--t3)">▪</b>refused<b style="color:var(--bad)">○</b>timed out
-<b style="color:var(--bad)">×</b>no connection</span></span></div>
+<b style="color:var(--t2)">▮</b>served<b style="color:var(--t3)">▪</b><span class="refusal"></span>
+<b style="color:var(--bad)">○</b>timed out<b style="color:var(--bad)">×</b>no connection</span></span></div>
 <form>Ask <select name="node" aria-label="Node"></select><input name="key" required><button>Read</button>
-<input name="text"><output></output></form>
+<span class="or">or</span><input name="text"><output></output></form>
 <div class="terminal">In a terminal: <code></code> reads.<span> Add <code></code> to write.</span></div>
 <div class="notice" role="status"></div><div class="alarm" role="alert"></div>
 <div class="news" role="log"></div><div class="printed"></div></div>`;
@@ -42,6 +42,7 @@ export class View {
     this.root.innerHTML = `<style>${colors}${STYLE}</style>${PAGE}`;
     this.set("h3", this.options.title);
     this.set(".caption", this.options.caption);
+    this.set(".refusal", this.options.refusal);
     this.set(".notice", host.textContent);
     for (const selector of [".health", ".marks"]) this.find(selector).hidden = !this.options.hasClients;
     for (const selector of ["form", ".terminal"]) this.find(selector).hidden = !this.options.form;
@@ -61,7 +62,7 @@ export class View {
     Object.assign(form.text, { value, ariaLabel: valueLabel, placeholder: valueLabel, hidden: !valueLabel });
     const buttons = writes.map((label) => make("button", { textContent: label, value: label.toLowerCase() }));
     form.text.after(...buttons);
-    this.find(".terminal span").hidden = writes.length === 0;
+    for (const selector of [".or", ".terminal span"]) this.find(selector).hidden = writes.length === 0;
     form.text.onkeydown = (event) => {
       if (event.key !== "Enter" || event.isComposing) return;
       event.preventDefault(); // Enter would otherwise press the first button, which reads.
@@ -140,7 +141,7 @@ export class View {
     row.className = `row ${node.state}${node.isCutOff ? " cut" : ""}`;
     const role = { crashed: "dead", paused: "paused" }[node.state] ?? node.role;
     setText(row.querySelector(".name"), node.name);
-    setText(row.querySelector(".role"), node.isCutOff && !role.includes(" ") ? `${role}, cut off` : role);
+    setText(row.querySelector(".role"), node.isCutOff ? `${role}, cut off` : role);
     setText(row.querySelector(".process"), `PID ${node.pid} :${node.port}`);
     const chips = node.chips.map(([text, color, isSolid]) => {
       const style = `--chip:var(--t${Math.abs(color ?? colorOf(text)) % COLOR_COUNT})`;

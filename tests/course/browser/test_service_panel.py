@@ -1,0 +1,75 @@
+"""A student operates a store in JupyterLab."""
+
+import re
+
+import nbformat
+import psutil
+import pytest
+from jupyterlab_session import choose
+from nbformat.v4 import new_code_cell
+from playwright.sync_api import expect
+from survivors import wait_until
+from workbench_session import OpenLab
+
+pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
+
+UNREPLICATED = """from ds101 import Node, on
+from ds101.labs import operate
+from ds101.labs.lab10 import Done, Read, Value, Write
+
+class ConsistentStore(Node):
+    @on(Read)
+    def read(self, request, client):
+        self.send(client, Value(self.storage.get(request.key)))
+
+    @on(Write)
+    def write(self, request, client):
+        self.storage[request.key] = request.value
+        self.send(client, Done())"""
+MARKUP = "<img src=x>"
+
+
+def process_ids(panel):
+    expect(panel.locator(".process")).to_have_count(5)
+    return [int(re.search(r"\d+", text)[0]) for text in panel.locator(".process").all_inner_texts()]
+
+
+def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restarted(address, page, clone):
+    (file,) = clone.glob("my-chapters/00*.ipynb")
+    notebook = nbformat.read(file, as_version=4)
+    notebook.cells[1:] = map(new_code_cell, [UNREPLICATED, 'operate("lab10", ConsistentStore)', "pass"])
+    nbformat.write(notebook, file)
+    chapter = OpenLab(page, address, clone, "00")
+    chapter.enter("class")
+    chapter.check()
+    panel = chapter.enter("operate(").locator(".ds101-service")
+    chapter.check()
+    first = process_ids(panel)
+    expect(panel.get_by_role("alert")).to_contain_text("That contradicts an earlier answer.")
+
+    panel.get_by_label("Value").fill(MARKUP)
+    page.keyboard.press("Enter")
+    expect(panel.get_by_role("group", name="n1")).to_contain_text(MARKUP)
+    expect(panel.locator("img")).to_have_count(0)
+
+    panel.get_by_label("Kill n2").click()
+    expect(panel.get_by_label("Restart n2")).to_be_focused()
+    wait_until(lambda: not psutil.pid_exists(first[1]))
+
+    chapter.enter("class")
+    chapter.write(UNREPLICATED.replace("self.send(client, Done())", "1 / 0"))
+    chapter.check()
+    panel.scroll_into_view_if_needed()
+    expect(panel).to_contain_text("ConsistentStore has been edited")
+
+    chapter.enter("operate(")
+    chapter.check()
+    expect(panel.get_by_role("alert")).to_contain_text(re.compile(r"ZeroDivisionError.*line 13.*1 / 0", re.S))
+    assert not any(map(psutil.pid_exists, first))
+    expect(panel).not_to_contain_text("has been edited")
+
+    second = process_ids(panel)
+    choose(page, "Kernel", "kernelmenu:restart")
+    page.locator(".jp-Dialog .jp-mod-accept").click()
+    expect(panel).to_contain_text("The kernel has stopped")
+    wait_until(lambda: not any(map(psutil.pid_exists, second)))

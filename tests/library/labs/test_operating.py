@@ -1,0 +1,195 @@
+"""A student's solution as a service: `ds101 run`, the limits of a panel, and its live checks."""
+
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+from contextlib import ExitStack, closing
+from http.client import HTTPConnection
+from urllib.parse import quote, urlsplit
+
+import psutil
+import pytest
+from paths import ROOT
+from survivors import LONG_TIMEOUT, eventually, refuses, survivors, wait_until
+
+from ds101 import Message, Mistake, Node, on
+from ds101.event import Event
+from ds101.history import Operation
+from ds101.labs import NotYet, operate
+from ds101.labs.lab10 import Done, Read, Value, Write
+from ds101.labs.lab10.services import Pharmacy
+from ds101.labs.lab12.services import Election
+from ds101.labs.operating.service import Query
+
+
+class ConsistentStore(Node):
+    """A store without replication, which is enough for one node's requests."""
+
+    @on(Read)
+    def read(self, request, client):
+        self.send(client, Value(self.storage.get(request.key)))
+
+    @on(Write)
+    def write(self, request, client):
+        self.storage[request.key] = request.value
+        self.send(client, Done())
+
+
+def http(url, body=None):
+    address = urlsplit(url)
+    with closing(HTTPConnection(address.netloc)) as connection:
+        connection.request("GET" if body is None else "POST", address.path, body)
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+
+
+@pytest.fixture
+def start():
+    """Provide a function that starts a panel as its page would."""
+    with ExitStack() as stack:
+
+        def started(part=ConsistentStore, **options):
+            panel = operate("lab10", part, **options).panel
+            stack.callback(panel.close, "The test has ended.")
+            panel.handle({})
+            wait_until(lambda: "nodes" in panel.summary() or panel.summary()["ended"])
+            return panel
+
+        yield started
+
+
+@pytest.mark.extended
+@pytest.mark.subprocess
+@pytest.mark.needs("posix")
+def test_a_value_written_from_a_terminal_survives_its_leader(tmp_path):
+    (notebook,) = ROOT.glob("solutions/lab13-*/lab13-*.ipynb")
+    log = tmp_path / "output.txt"
+
+    def printed(pattern):
+        matches = eventually(lambda: re.findall(pattern, log.read_text(encoding="utf-8")), LONG_TIMEOUT)
+        assert matches, log.read_text(encoding="utf-8")
+        return matches
+
+    command = [sys.executable, "-m", "ds101", "run", "lab13", notebook]
+    environment = os.environ | {"DS101_START_METHOD": "spawn"}
+    with log.open("wb") as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as run:
+        try:
+            (url,) = printed(r"Write: curl .*(http://\S+/)n\d/C12 -d mine")
+            nodes = {name: psutil.Process(int(pid)) for name, pid in printed(r"(n\d)  PID (\d+)  127.0.0.1:\d+")}
+
+            def served(body=None):
+                replies = (http(f"{url}{name}/C12", body) for name in nodes)
+                return next((text for status, text in replies if status == 200), None)
+
+            leader = eventually(lambda: served(b"\x1b[2Jada"), LONG_TIMEOUT)[:2]
+            nodes[leader].kill()
+            printed(rf"{leader} \(PID {nodes[leader].pid}\) was killed from outside")
+            assert eventually(served, LONG_TIMEOUT).endswith("Reply(value='\\x1b[2Jada')\n")
+            run.send_signal(signal.SIGINT)
+            assert run.wait(LONG_TIMEOUT) == 0
+        finally:
+            run.kill()
+    assert survivors(nodes.values()) == []
+    assert b"\x1b" not in log.read_bytes()
+
+
+def test_a_cell_that_no_page_displays_starts_nothing():
+    output = operate("lab10", ConsistentStore)
+    assert output._repr_mimebundle_() == operate("lab10", ConsistentStore)._repr_mimebundle_()
+    assert output.panel.summary().keys().isdisjoint({"url", "nodes"})
+
+
+@pytest.mark.parametrize(("lab", "part"), [("lab01", ConsistentStore), ("lab10", Node), ("lab13", "Store")])
+def test_operate_rejects_a_class_without_a_service(lab, part):
+    with pytest.raises(Mistake, match="has no service"):
+        operate(lab, part)
+
+
+@pytest.mark.cluster
+def test_only_a_valid_request_with_the_secret_reaches_a_node(start):
+    summary = start().summary()
+    url = summary["url"]
+    key = quote("é /?", safe="")
+    wait_until(lambda: http(f"{url}n1/{key}", "ü".encode())[0] == 200)
+    assert http(f"{url[:-2]}x/n1/{key}", b"other")[0] == 403
+    for node, value in [("n9", b"other"), ("n1", b"\xff"), ("n1", b"x" * 201)]:
+        assert http(f"{url}{node}/{key}", value)[0] == 400
+    with socket.create_connection(("127.0.0.1", summary["nodes"][0]["port"])) as plain:
+        plain.sendall('{"type": "Write", "body": {"key": "é /?", "value": "other"}}\n'.encode())
+        assert b"only its own cluster" in plain.recv(1000)
+    wait_until(lambda: http(f"{url}n1/{key}") == (200, "n1: Value(value='ü')\n"))
+    operate("lab10", ConsistentStore)
+    assert refuses(urlsplit(url).port)
+
+
+@pytest.mark.cluster
+@pytest.mark.in_make_test("storage")
+@pytest.mark.parametrize(
+    ("limit", "word"), [("MINUTES", "minutes"), ("MEGABYTES", "storage"), ("REQUESTS", "requests")]
+)
+def test_the_processes_stop_at_a_limit_and_can_start_again(start, monkeypatch, limit, word):
+    panel = start()
+    processes = [psutil.Process(node["pid"]) for node in panel.summary()["nodes"]]
+    with monkeypatch.context() as patch:
+        patch.setattr(f"ds101.labs.operating.deployment.MAX_{limit}", 0)
+        wait_until(lambda: word in panel.handle({})["ended"])
+    assert survivors(processes) == []
+    panel.handle({"start": True})
+    wait_until(lambda: panel.summary().get("server") and not panel.summary()["ended"])
+
+
+@pytest.mark.cluster
+def test_unfinished_code_is_reported_with_its_line(start):
+    class Unfinished(ConsistentStore):
+        def start(self):
+            raise NotYet
+
+    line = Unfinished.start.__code__.co_firstlineno + 1
+    assert re.search(rf"write Unfinished.start.*\b{line}\b", start(Unfinished).summary()["error"], re.S)
+
+
+@pytest.mark.cluster
+def test_a_client_ignores_the_students_own_messages_as_it_does_in_the_checks(start):
+    class Wait(Message):
+        pass
+
+    class Talkative(ConsistentStore):
+        @on(Read)
+        def read(self, request, client):
+            self.send(client, Wait())
+            super().read(request, client)
+
+    panel = start(Talkative)
+    wait_until(lambda: panel.ask("n1", "x", None) == ("served", "n1: Value(value=None)"))
+
+
+def test_a_port_that_is_in_use_is_reported(start):
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        assert "is not available" in start(port=taken.getsockname()[1]).summary()["error"]
+
+
+def test_an_unanswered_write_may_take_effect_late_but_may_not_be_undone():
+    store = Pharmacy()
+    requests = [("new", "info", None), *[(None, "ok", Value(value)) for value in [None] * 50 + ["new", None]]]
+    for time, (value, outcome, reply) in enumerate(requests):
+        assert not store.violation
+        query = Query("ada", time + 1, "rx", value)
+        operation = Operation("ada", "n1", store.call("n1", query).request, time, time + 0.5, outcome, reply)
+        store.began(query, operation)
+        store.ended(query, operation)
+        store.check()
+    assert store.violation == [
+        "Wrong answer: At 52.5 s, n1 answered a read of rx with Value(value=None).",
+        "That contradicts an earlier answer. At 51.5 s, n1 answered a read of rx with Value(value='new').",
+    ]
+
+
+def test_two_leaders_conflict_only_within_a_term():
+    election = Election()
+    for time, (node, term) in enumerate([("n1", 3), ("n2", 4), ("n1", 3), ("n4", 3)]):
+        assert not election.violation
+        election.observe(Event(str(time), "send", time, node, time, type="Heartbeat", body={"term": term}))
+    assert re.findall(r"n\d", " ".join(election.violation)) == ["n4", "n1"]
