@@ -47,7 +47,7 @@ class Role(NamedTuple):
 
 
 class Chip(NamedTuple):
-    """A piece of a node's state. Without a color, equal texts get equal colors."""
+    """A piece of a node's state. Without a color, equal strings get equal colors."""
 
     text: str
     color: int | None = None
@@ -76,7 +76,7 @@ class Service:
         caption: The heading of the column of chips.
         refusal: What the legend calls a reply that does not serve its request.
         promise: The property that is checked, or "" if there is none or if the check cannot decide it.
-        violation: The sentences that describe the first violation of that property.
+        violation: The lines that describe the first violation of that property.
         notice: A sentence about the service's condition that the page should display.
     """
 
@@ -100,7 +100,7 @@ class Service:
     notice = ""
 
     def __init__(self) -> None:
-        self.answers: dict[str, Sequence[str]] = {}  # The texts of each node's chips.
+        self.answers: dict[str, Sequence[str]] = {}  # The labels of each node's chips.
 
     def nodes(self, parts: Sequence[type[Node]]) -> dict[str, type[Node]]:
         """Return the class of each node. The parts are those in `needs`, followed by the service's own."""
