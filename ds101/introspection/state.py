@@ -35,10 +35,45 @@ def check_copyable(where: str, value: Any) -> None:
         return
     culprit = _first_uncopyable(value)
     if culprit is not None:
-        raise Mistake(f"{where} holds {_describe_uncopyable(value, culprit)}", subject=UNCOPYABLE)
+        path = _path_to(culprit, value)
+        raise Mistake(f"{where}{path} holds {_describe_uncopyable(culprit)}", subject=UNCOPYABLE)
 
 
-def _describe_uncopyable(value: Any, culprit: Any) -> str:
+def _path_to(culprit: Any, value: Any) -> str:
+    """Return the shortest path to a part of a value, such as `.rules[0].pick`.
+
+    No expression names a set's member or a dict's key, so the path to one of those ends at its container.
+    """
+    queue = deque([("", value)])
+    seen = {id(value): value}
+    container = ""
+    while queue:
+        path, obj = queue.popleft()
+        if obj is culprit:
+            return path
+        if isinstance(obj, _SIMPLE) or _is_uncopyable(obj):
+            continue
+        if isinstance(obj, set | frozenset | Mapping) and _first_uncopyable(list(obj)) is culprit:
+            container = path
+        for name, part in _named_parts(obj):
+            if id(part) not in seen:
+                seen[id(part)] = part
+                queue.append((path + name, part))
+    return container
+
+
+def _named_parts(obj: Any) -> Iterator[tuple[str, Any]]:
+    if isinstance(obj, Mapping):
+        yield from ((f"[{key!r}]", part) for key, part in obj.items())
+    elif isinstance(obj, tuple) and hasattr(obj, "_fields"):
+        yield from ((f".{name}", getattr(obj, name)) for name in obj._fields)
+    elif isinstance(obj, list | tuple | deque):
+        yield from ((f"[{index}]", part) for index, part in enumerate(obj))
+    yield from ((f".{name}", part) for name, part in getattr(obj, "__dict__", {}).items())
+    yield from ((f".{name}", getattr(obj, name, None)) for name in _slots_of(type(obj)))
+
+
+def _describe_uncopyable(culprit: Any) -> str:
     if isinstance(culprit, defaultdict):
         return (
             "a defaultdict whose factory uses variables from an enclosing scope, so it can't be copied. "
@@ -46,11 +81,8 @@ def _describe_uncopyable(value: Any, culprit: Any) -> str:
         )
     if _is_node(culprit):
         return "a node, which a node can't keep in its state. Pass the node as an argument to the method that needs it."
-    # The user may not know what is inside an object from a library, such as a `SortedDict`.
-    is_inside_object = culprit is not value and type(value) not in _CONTAINERS
-    owner = f" inside {_with_article(value)}" if is_inside_object else ""
     return (
-        f"{_with_article(culprit)}{owner}, which a node can't keep because it can't be copied, compared or sent. "
+        f"{_with_article(culprit)}, which a node can't keep because it can't be copied, compared or sent. "
         "Keep plain data instead, such as numbers, strings, lists, dicts and messages."
     )
 

@@ -169,6 +169,24 @@ def _renew(example: Example, token: int) -> None:
         _reject(example, grant, f"n1's renewal has token={grant.message.token}. It should have kept the token {token}.")
 
 
+def _expect_latest_request(example: Example, retry: Sent[Acquire]) -> None:
+    """End the step if a node's first grant answers a request from before its retry."""
+    latest = retry.message.asked_at
+    for grant in example.sent(Granted, receiver=retry.sender)[:1]:
+        example.require(
+            grant.message.asked_at >= latest,
+            f"{retry.sender}'s grant has asked_at={grant.message.asked_at}, but its latest request had {latest}.",
+            about=[grant, retry],
+        )
+
+
+def _expect_queue_order(example: Example, retry: Sent[Acquire]) -> None:
+    """End the step if the lock has gone to n2, or to n3 for an outdated request."""
+    for grant in example.sent(Granted, receiver="n2"):
+        example.fail("n2 was granted the lock, but n3 had asked first.", about=[grant, retry])
+    _expect_latest_request(example, retry)
+
+
 def _take_over(example: Example, token: int, within: Seconds) -> None:
     """Let n2 obtain the lock, but not before n1's lease has expired."""
     expiry = example.sent(Granted, receiver="n1")[-1].message.asked_at + LEASE
@@ -247,16 +265,11 @@ def queues(example: Example) -> None:
         _ask(example, node)
     retry = example.sent(Acquire, sender="n3")[-1]
     example.send("n1", LOCK, Release(token), wait=ROUND)
+    _expect_queue_order(example, retry)
     _ask(example, "n2")
-    for grant in example.sent(Granted, receiver="n2"):
-        example.fail("n2 was granted the lock, but n3 had asked first.", about=[grant, retry])
+    _expect_queue_order(example, retry)
     token = _next_turn(example, "n3", token).message.token
-    grant = example.sent(Granted, receiver="n3")[0]
-    example.require(
-        grant.message.asked_at >= retry.message.asked_at,
-        f"n3's grant has asked_at={grant.message.asked_at}, but its latest request had {retry.message.asked_at}.",
-        about=[grant, retry],
-    )
+    _expect_latest_request(example, retry)  # A service may wait for the next request before it grants the lock.
     example.send("n3", LOCK, Release(token), wait=ROUND)
     _next_turn(example, "n2", token)
 

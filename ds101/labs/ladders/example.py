@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -29,6 +30,9 @@ if TYPE_CHECKING:  # The package's docstring explains the late imports.
 
 M = TypeVar("M", bound=Message)
 NodesOf = Callable[[Parts], Mapping[str, type[Node]]]  # Builds the named nodes from the student's parts.
+
+# The lines of `start`, `send` and `wait`, which are added before the nodes run.
+ACTION = re.compile(r"\w+( → \w+)?: |The nodes run for ")
 
 SEED = 1
 CALL_TIMEOUT = 1.0  # In seconds of virtual time.
@@ -95,6 +99,7 @@ class Example:
         self.output = Tail()
         self.simulations = 0
         self.classes: Mapping[str, type[Node]] = {}
+        self._noted_at: dict[int, int] = {}  # The length of the trace when each line was added, by its index.
         self._observed = observed
         self._nodes = nodes
         self._calls: list[PendingCall] = []
@@ -120,6 +125,7 @@ class Example:
         self.close()
         self._world = None
         self.lines.clear()
+        self._noted_at.clear()
         self._calls.clear()
         self._returned.clear()
         self._examined = None
@@ -161,6 +167,7 @@ class Example:
 
     def note(self, line: str) -> None:
         """Add a line that says what happens, such as "The next Request is lost."."""
+        self._noted_at[len(self.lines)] = len(self.trace or ())
         self.lines.append(line)
 
     def fail(self, message: str, crash: Crash | None = None, *, about: object = None, hint: str = "") -> NoReturn:
@@ -186,12 +193,32 @@ class Example:
             first, second = (shown(sent.message) for sent in replies)
             message = f"{replies[0].sender} sent two different replies to one request: {first} and {second}.\n{message}"
             subjects = self._subjects(replies[::-1])
+        if subjects and isinstance(subjects[0], Event):
+            with suppress(Exception):  # A faulty message may be impossible to decode.
+                self._show_blamed(subjects[0])
         raise StepFailedError(message, crash, subjects, hint)
 
     def require(self, condition: object, message: str, *, about: object = None, hint: str = "") -> None:
         """End the step unless the condition is true. The other arguments are those of `fail`."""
         if not condition:
             self.fail(message, about=about, hint=hint)
+
+    def _show_blamed(self, event: Event) -> None:
+        """Give the faulty message a line if it has none, for example because it went to a third node."""
+        if event.kind != "send" or not event.cause:
+            return
+        (sent,) = self._messages([event], Message, "", "")
+        position = self.world.trace.events.index(event)
+        later = (index for index in range(len(self.lines)) if self._noted_at.get(index, 0) > position)
+        place = next(later, len(self.lines))
+        text = shown(sent.message)
+        if any(text in line for line in self.lines[max(place - 1, 0) :]):
+            return
+        line = f"{sent.sender} → {sent.receiver}: {text}"
+        if place == len(self.lines) or ACTION.match(self.lines[place]):
+            self.lines.insert(place, line)
+        else:  # A step's own note may sum up earlier events, so the message's place among the lines is unknown.
+            self.note(f"The faulty message was {line}.")
 
     def _conflicting_replies(self) -> list[Sent[Message]]:
         """Return the first two different replies that one handler sent to the same call, if there are any."""

@@ -166,5 +166,5 @@ def test_objects_and_defaultdicts_with_lambdas_work_in_the_explorer_and_the_simu
         assert "data" in world.state("n1")
         world.client("ada").send("n1", Write("x", "1"))
         world.wait(0.1)
-        with pytest.raises(Mistake, match=r"self\.learned holds a function, which a node can't keep"):
+        with pytest.raises(Mistake, match=r"self\.learned\[0\] holds a function, which a node can't keep"):
             world.state("n1")

@@ -94,7 +94,7 @@ def test_a_log_of_records_is_stored_without_pickling() -> None:
 
 
 def test_a_value_that_cannot_be_copied_is_refused_with_the_usual_error() -> None:
-    with pytest.raises(Mistake, match=r"self.storage\['log'\] holds a function"):
+    with pytest.raises(Mistake, match=r"self.storage\['log'\]\[0\].content holds a function"):
         RunningStorage(lambda *_: None, {})["log"] = [Entry(lambda: 0)]
 
 

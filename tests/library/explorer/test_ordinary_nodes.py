@@ -135,8 +135,9 @@ class Index:
 
 
 @pytest.mark.parametrize(
-    ("create", "expected"), [(threading.Lock, "a lock"), (lambda: lambda: 0, "a function"), (Index, "inside an Index")]
+    ("create", "expected"),
+    [(threading.Lock, " holds a lock"), (lambda: lambda: 0, " holds a function"), (Index, ".find holds a method")],
 )
 def test_an_unsupported_attribute_is_a_mistake_and_not_a_counterexample(create, expected):
-    with pytest.raises(Mistake, match=f"self.index holds .*{expected}"):
+    with pytest.raises(Mistake, match=f"self.index{expected}"):
         explore(node_that(lambda node: setattr(node, "index", create())), 1)

@@ -117,7 +117,7 @@ def test_a_followers_replies_to_append_entries_are_checked(exchanges: list[Any],
         (sends(3, (2, 3)), AppendReply(3, True, 2), requirements.CHECKS_CONSISTENCY),
         (sends(2, (1, 2)), AppendReply(2, True, 2), requirements.REPORTS_MATCH),
         (sends(2, (2, 2)), AppendReply(2, False, 2), requirements.ACCEPTS_ENTRIES),
-        (sends(2, (2, 2)), AppendReply(2, False, 0), requirements.KEEPS_ENTRIES),
+        (sends(2, (2, 2)), AppendReply(2, False, 0), requirements.ACCEPTS_ENTRIES),
         (sends(2, (2, 2)), None, requirements.ACKNOWLEDGES),
         (RequestVote(1, 2, 2), Vote(1, True), requirements.REFUSES_STALE_CANDIDATE),
         (RequestVote(3, 1, 2), Vote(3, True), requirements.ELECTION_RESTRICTION),
@@ -128,6 +128,14 @@ def test_a_wrong_reply_of_a_follower_names_the_rule_that_it_breaks(message: Any,
     ignored = sends(1, (0, 0)), None  # A missing reply counts only once another message has arrived.
     prop = vote_granting if isinstance(message, RequestVote) else log_consistency
     assert prop.check(answered(stored, (message, reply), ignored)).rule == rule
+
+
+@pytest.mark.parametrize("index", [0, 2, 9])
+def test_a_rejection_after_a_shorter_message_suggests_lost_entries_whatever_its_index(index: int) -> None:
+    stored = sends(2, (0, 0), 2, 2), AppendReply(2, True, 2)
+    delayed = sends(2, (0, 0), 2), AppendReply(2, True, 1)
+    rejected = sends(2, (2, 2)), AppendReply(2, False, index)
+    assert log_consistency.check(answered(stored, delayed, rejected)).rule == requirements.KEEPS_ENTRIES
 
 
 @pytest.mark.parametrize("index", [-1, 0, 2, 4, 9])
@@ -146,8 +154,8 @@ def test_a_wrong_vote_does_not_count_if_a_rejection_suggests_a_wrong_log(index: 
 def test_a_rule_has_a_hint_about_snapshots_only_if_the_nodes_take_them() -> None:
     run = led(*STORED, ("n1", "n2", sends(3, (1, 3)), AppendReply(3, False, 0)))
     compacting = log_matching.check(replace(run, settings=FAST.settings(1))).rule
-    assert log_matching.check(run).rule == requirements.KEEPS_ENTRIES
-    assert compacting.statement == requirements.KEEPS_ENTRIES.statement
+    assert log_matching.check(run).rule == requirements.ACCEPTS_ENTRIES
+    assert compacting.statement == requirements.ACCEPTS_ENTRIES.statement
     assert "snapshot" in compacting.hint
 
 

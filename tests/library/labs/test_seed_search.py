@@ -58,7 +58,9 @@ def test_a_failed_seed_is_repeated_until_it_passes_even_if_an_edit_moves_the_bug
     assert finished_search(*tasks).summary == "Seed 2 found a bug in Task 1."
     assert SavedCounterexamples(LAB, file.parent).lost_points == {SAFETY.title: 0}
     assert not passes(file, rare_server(2))
-    assert "777" in capsys.readouterr().out
+    first_card = capsys.readouterr().out
+    assert "777" in first_card
+    assert "still broken" not in first_card
     assert not passes(file, rare_server(2, trial=1))
 
     saved = set((file.parent / FOLDER).glob("lab02-*"))

@@ -368,7 +368,7 @@ def test_a_helper_object_cannot_hold_its_node(context):
 
     node = Ponger(context)
     assert error_from(lambda: setattr(node, "helper", Helper(node))).startswith(
-        "self.helper holds a node, which a node can't"
+        "self.helper.node holds a node, which a node can't"
     )
 
 
@@ -468,8 +468,6 @@ def test_an_attribute_can_hold_plain_data(context, value):
         (threading.Thread(), "a Thread"),
         (threading, "a module"),
         ((number for number in ()), "a generator"),
-        ([1, {"key": (lambda: None,)}], "a function"),
-        (Entry(1, threading.Lock()), "a lock inside an Entry"),
         (Ponger.answer, "a function"),
     ],
 )
@@ -482,12 +480,27 @@ def test_an_uncopyable_value_is_rejected_on_assignment(context, value, kind):
     assert attributes_of(node) == {}
 
 
+@pytest.mark.parametrize(
+    ("value", "problem"),
+    [
+        ([1, {"key": (lambda: None,)}], "[1]['key'][0] holds a function"),
+        (Entry(1, threading.Lock()), ".command holds a lock"),
+        (Entry(1, [Entry(2, {lambda: None})]), ".command[0].command holds a function"),
+    ],
+)
+def test_the_error_names_the_whole_path_to_an_uncopyable_value(context, value, problem):
+    node = Ponger(context)
+    assert error_from(lambda: setattr(node, "kept", value)).startswith(f"self.kept{problem}, which a node can't keep")
+    assert attributes_of(node) == {}
+
+
 def test_the_factory_of_a_defaultdict_cannot_be_a_closure(context):
     node = Ponger(context)
     node.counts = defaultdict(lambda: ({}, 0))
     error = error_from(lambda: setattr(node, "votes", {"x": defaultdict(lambda: node.counts)}))
     assert error == (
-        "self.votes holds a defaultdict whose factory uses variables from an enclosing scope, so it can't be copied. "
+        "self.votes['x'] holds a defaultdict whose factory uses variables from an enclosing scope, "
+        "so it can't be copied. "
         "Use a simple factory, as in `defaultdict(int)`, or use a dict and `.get(key, default)`."
     )
 

@@ -179,7 +179,9 @@ def test_an_uncopyable_value_is_rejected_and_the_old_value_remains(storage, save
     storage["key"] = 1
     before = dict(saved)
     for value in (threading.Lock(), [lambda: None], {"a": (number for number in ())}):
-        with pytest.raises(Mistake, match=r"^self.storage\['key'\] holds an? \w+, which a node can't keep"):
+        with pytest.raises(
+            Mistake, match=r"^self.storage\['key'\](\[0\]|\['a'\])? holds an? \w+, which a node can't keep"
+        ):
             storage["key"] = value
     assert storage["key"] == 1
     assert saved == before
