@@ -46,10 +46,11 @@ class ExchangeSketch:
     def __init__(self, selection: Selection, trace: Events, terms: Collection[str]) -> None:
         self.terms = terms  # The fields that a shortened label keeps.
         self.selection = selection
+        self.trace = trace
         self.canvas = SketchCanvas()
         self.shown = [moment for row in selection.rows for moment in row]
         shows_time = trace.timed and self._has_wait()
-        self.times = [f"{row[0].event.at:.3f} s" if shows_time else "" for row in selection.rows]
+        self.times = [f"{row[0].time:.3f} s" if shows_time else "" for row in selection.rows]
         self.left = 2 + max(map(label_width, self.times))
         names = lanes_of(selection.rows).union(trace.nodes if len(trace.nodes) <= FEW_LANES else ())
         self.cuts = cuts_in([moment.event for moment in self.shown], names)
@@ -65,7 +66,7 @@ class ExchangeSketch:
         self.slant = max(6, min(22, HEIGHT / len(selection.rows) - 32))
 
     def _has_wait(self) -> bool:
-        times = [moment.event.at for moment in self.shown]
+        times = [moment.time for moment in self.shown]
         return max(times) - min(times) >= LONG_WAIT or any(moment.kind in ("fire", "info") for moment in self.shown)
 
     def _ordered(self, names: Collection[str], trace: Events) -> list[str]:
@@ -135,6 +136,10 @@ class ExchangeSketch:
         room = WIDTH - self.left - label_width(suffix) - 4
         lines = message_lines(first, room, self.selection.lines_for(row), self.terms)
         lines[-1] += suffix
+        if first.staleness:
+            lines.append(f"({first.staleness})")
+        if remarks := ", ".join(filter(None, [first.staleness, self._other_end(row)])):
+            suffix += f" ({remarks})"
         ends = [self.x[lane] for moment in row for lane in moment.lanes]
         self._write((min(ends) + max(ends)) / 2, lines, self._color(row), first.tooltip + suffix, 0.5)
         for moment in sorted(row, key=self._is_bold):
@@ -142,6 +147,24 @@ class ExchangeSketch:
         self.bottom += self.slant + (11 if self.selection.focus in row else 8)
         senders, receivers = (", ".join(dict.fromkeys(each.lanes[end] for each in row)) for end in (0, 1))
         return f"{senders} → {receivers}: {truncate(first.text, MAX_MESSAGE_LENGTH)}{suffix}"
+
+    def _other_end(self, row: Row) -> str:
+        """Say when a message was sent or arrived, if the order of the rows suggests something else."""
+        message = row[0]
+        sender, receiver = message.lanes
+        index = self.shown.index(message)
+        if message.early_send:
+            later = [other for other in self.shown[index + len(row) :] if other.lanes[-1:] == (receiver,)]
+            if message.has_arrived and any(other.position < message.position for other in later):
+                return f"arrives at {message.event.at:.3f} s" if self.times[0] else "arrives later"
+            return ""
+        earlier = [other for other in self.shown[:index] if other.lanes[:1] == (sender,)]
+        siblings = [other for other in earlier if other.is_message and message.cause and other.cause is message.cause]
+        if all(other.beginning <= message.departure or other in siblings for other in earlier):
+            return ""
+        is_one_send = all(other.cause is message.cause for other in row)
+        sent_at = self.trace.events[message.departure].at
+        return f"sent at {sent_at:.3f} s" if self.times[0] and is_one_send else "sent earlier"
 
     def _arrow(self, moment: Moment, row: Row) -> None:
         sender, receiver = moment.lanes
@@ -177,7 +200,7 @@ class ExchangeSketch:
             if message.cause in earlier:
                 continue
             for other in earlier:
-                is_later = other.lanes[-1:] == message.lanes[:1] and other.position > message.departure
+                is_later = other.lanes[-1:] == message.lanes[:1] and other.rank > message.departure
                 if is_later or (other.lanes == message.lanes and other.departure > message.departure):
                     return self.y[other.event.id] - 11
         return None

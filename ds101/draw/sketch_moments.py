@@ -35,6 +35,9 @@ class Moment:
         origin: The call, timer, start or scripted message that began this moment's exchange.
         outcome: The end of a call, which is the delivery of its reply if it has one.
         reply: The latest reply to a call, which may be lost or in flight.
+        staleness: Why a delivered message is old, such as "sent before n2's restart".
+        earlier_call: The call that an old message answers.
+        early_send: The send of a message that is listed where it was sent, and not where it arrived.
     """
 
     event: Event
@@ -46,6 +49,9 @@ class Moment:
     origin: Moment | None = None
     outcome: Moment | None = None
     reply: Moment | None = None
+    staleness: str = ""
+    earlier_call: Moment | None = None
+    early_send: Event | None = None
 
     @property
     def kind(self) -> str:
@@ -77,6 +83,16 @@ class Moment:
     def beginning(self) -> int:
         """The index of a message's send, or else of the event itself."""
         return self.departure if self.is_message else self.position
+
+    @property
+    def rank(self) -> int:
+        """The index at which an exchange lists this moment."""
+        return self.departure if self.early_send else self.position
+
+    @property
+    def time(self) -> float:
+        """The time at which an exchange lists this moment."""
+        return (self.early_send or self.event).at
 
     @cached_property
     def values(self) -> set[str]:
@@ -166,7 +182,43 @@ def moments_of(trace: Events, named: Collection[str]) -> dict[str, Moment]:
             # An exception ends a call at once, so the time would look like a very short timeout.
             moment.note = "no reply" if has_raised else f"no reply in {duration(event.at - cause.event.at)}"
         has_raised = has_raised or event.kind == "error"
+    _note_stale_messages(moments.values())
     return moments
+
+
+def _note_stale_messages(moments: Iterable[Moment]) -> None:
+    """Describe each delivery that dates from before its receiver's restart, or that answers an earlier call."""
+    restarts: dict[str, int] = {}  # The position of each node's latest restart.
+    requests: dict[str, int] = {}  # The position at which each node last received a call.
+    for moment in moments:
+        node = moment.event.node
+        if moment.kind == "restart":
+            restarts[node] = moment.position
+        if moment.kind != "deliver":
+            continue
+        restart = restarts.get(node, -1)
+        if moment.departure < restart:
+            moment.staleness = f"sent before {node}'s restart"
+        cause = moment.cause
+        if cause and cause.kind == "invoke" and not is_from_harness(moment):
+            requests[node] = moment.position
+        if not cause or cause.lanes != moment.lanes[::-1]:
+            continue
+        call = moment.root if moment.root.callee == node else None
+        end = (call.reply or call.outcome) if call else None
+        if end and end.beginning < cause.departure:  # The node may have moved on to a call that was waiting.
+            call = end = None
+        if cause.departure < restart:
+            moment.staleness = f"answers a {'call' if call else 'message'} from before {node}'s restart"
+            moment.earlier_call = call
+        elif end and end.beginning < requests.get(node, -1):
+            moment.staleness = "answers an earlier call"
+            moment.earlier_call = call
+
+
+def is_from_harness(message: Moment) -> bool:
+    """Return whether a message has a label such as "screen query", which replaces the name of an internal class."""
+    return message.event.type.islower()
 
 
 def _is_minor(event: Event, failed_nodes: Collection[str]) -> bool:

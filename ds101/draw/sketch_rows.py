@@ -18,7 +18,7 @@ def rows_of(chosen: Collection[Moment], wrong: Moment | None) -> list[Row]:
     """Put moments in order. A call takes one line, unless its request is drawn."""
     drawn = {moment.cause for moment in chosen if moment.is_message}
     rows: list[Row] = []
-    for moment in sorted(set(chosen), key=lambda moment: moment.position):
+    for moment in sorted(set(chosen), key=lambda moment: moment.rank):
         if moment.kind == "invoke" and moment in drawn:
             continue
         if row := _row_for(moment, rows, wrong):
@@ -40,7 +40,8 @@ def _row_for(moment: Moment, rows: Sequence[Row], wrong: Moment | None) -> Row |
 
 
 def _is_alike(moment: Moment, other: Moment) -> bool:
-    return (moment.kind, moment.text, moment.event.detail) == (other.kind, other.text, other.event.detail)
+    first, second = ((each.kind, each.text, each.event.detail, each.staleness) for each in (moment, other))
+    return first == second
 
 
 def _repeats_on_other_lanes(moment: Moment, row: Row) -> bool:
@@ -65,7 +66,8 @@ def _continues(moment: Moment, row: Row) -> bool:
 def size_of(rows: Sequence[Row]) -> float:
     """Estimate the height of some rows, in arrows."""
     long_labels = sum(len(row[0].text) > LONG_LABEL for row in rows)
-    return sum(1 if row[0].is_message else NOTE_SIZE for row in rows) + LINE_SIZE * long_labels
+    extra_lines = long_labels + sum(bool(row[0].staleness) for row in rows)
+    return sum(1 if row[0].is_message else NOTE_SIZE for row in rows) + LINE_SIZE * extra_lines
 
 
 def lanes_of(rows: Sequence[Row]) -> set[str]:

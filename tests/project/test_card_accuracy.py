@@ -35,3 +35,22 @@ def test_most_cards_of_learners_designs_contain_the_faulty_line():
 def test_a_graded_card_contains_the_write_before_a_crash():
     (bug,) = (bug for bug in cards.learners_bugs() if bug.name == "two_writes")
     assert cards.measure_graded(bug).contains_fault
+
+
+@pytest.mark.parametrize(
+    ("name", "task", "fault", "event", "rows"),
+    [
+        ("lab04_one_missed_ping", "Balancer", "if backend in self.answered", "`Request`", ["Pong()", "Probe fires"]),
+        ("lab10_numbers_begin_again", "ConsistentStore", "self.number = 0", "`Kept`", ["answers a call from before"]),
+        ("lab12_early_retry", "Candidate", "after=0.01", "`Vote`", ["sets ElectionTimeout"]),
+        ("lab12_heartbeat_clears_vote", "Raft", "self.vote = None", "`RequestVote`", [": Heartbeat("]),
+    ],
+)
+def test_a_graded_card_shows_the_earlier_event_that_caused_its_failure(name, task, fault, event, rows, tmp_path):
+    source = (cards.ROOT / f"tests/samples/bugs/{name}.py").read_text(encoding="utf-8")
+    bug = cards.Bug(name.partition("_")[0], name, source, (task,), frozenset({cards.line_with(fault, source)}))
+    card, _ = cards.graded_card(bug, bug.parts(), tmp_path)
+    assert cards.Measurement(bug, card).contains_fault
+    assert event in card.evidence.code.event
+    for row in rows:
+        assert row in "\n".join(card.evidence.run)

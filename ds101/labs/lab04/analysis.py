@@ -202,7 +202,8 @@ class Choice(NamedTuple):
 
     `healthy` has the number of outstanding attempts of each backend that had to count as healthy, and `load` is that
     of the chosen one. An attempt that the balancer may or may not count is included only in `healthy`. Choices with the
-    same `epoch` and the same healthy backends had no change of health between them.
+    same `epoch` and the same healthy backends had no change of health between them. `pongs` has each backend's latest
+    Pong.
     """
 
     at: float
@@ -213,6 +214,7 @@ class Choice(NamedTuple):
     healthy: dict[str, int]
     epoch: int
     send: Event
+    pongs: dict[str, Event]
 
 
 def broken_at(at: float, text: str, rule: Requirement, *about: Event | None) -> CheckResult:
@@ -568,8 +570,9 @@ class Monitor:
         healthy = {node: highest[node] for node in self._healthy(send.at)}
         is_ambiguous = len(healthy) + len(dead) < len(self._backends)
         self._epoch += is_ambiguous
+        pongs = self._pongs.copy()
         self.choices.append(
-            Choice(self._now, request.id, request.key, send.dst, lowest[send.dst], healthy, self._epoch, send)
+            Choice(self._now, request.id, request.key, send.dst, lowest[send.dst], healthy, self._epoch, send, pongs)
         )
         self._epoch += is_ambiguous
         request.state, request.since, request.budget = State.OUTSTANDING, self._now, ""

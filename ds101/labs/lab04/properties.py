@@ -125,6 +125,7 @@ def round_robin(run: Run) -> CheckResult:
             recent = choices[max(0, index + 1 - len(healthy)) : index + 1]
             window = [other.backend for other in recent]
             if window.count(choice.backend) > 1 and set(window) <= set(healthy):
+                skipped = next(backend for backend in healthy if backend not in window)
                 return broken_at(
                     choice.at,
                     f"the last {len(window)} requests had gone to {', '.join(window)}, "
@@ -132,6 +133,7 @@ def round_robin(run: Run) -> CheckResult:
                     TAKE_TURNS,
                     choice.send,
                     recent[window.index(choice.backend)].send,
+                    choice.pongs[skipped],
                 )
     return verdict(monitor, RuleGroup.AVAILABILITY)
 

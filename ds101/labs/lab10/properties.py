@@ -124,8 +124,8 @@ def linearizability(run: Run | View) -> CheckResult:
     result: CheckResult = linearizable(operations, Register(read=Read, write=Write), SEARCH_BUDGET)
     if isinstance(run, Run) and result.about:
         operations = [subject for subject in result.about if isinstance(subject, Operation)]
-        phases = [event for operation in operations if (event := start_of_last_phase(run.trace, operation))]
-        result = replace(result, about=(operations[0], *phases, *operations[1:]))
+        if phase := start_of_last_phase(run.trace, operations[0]):
+            result = replace(result, about=(operations[0], phase, *operations[1:]))
     return result
 
 

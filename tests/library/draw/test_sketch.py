@@ -290,3 +290,54 @@ def test_a_run_that_works_shows_whole_exchanges_in_order(run, calls, shown):
     lines = [line for line in run.sketch(works=True).text if not line.startswith("Not shown")]
     exchanges = [(f"c1 → n1: Write(number={number})", "n1 → c1: Done()") for number in range(calls - shown, calls)]
     assert [line.partition("  ")[2] for line in lines] == [line for exchange in exchanges for line in exchange]
+
+
+@pytest.mark.parametrize("is_marked", [True, False])
+def test_a_slow_message_does_not_seem_to_follow_what_its_sender_did_later(run, is_marked):
+    focus = run.message("n3", "n1", "Request")
+    fields = {"src": "n1", "dst": "n2", "type": "Forward"}
+    send = run.add("send", "n1", focus, **fields)
+    failed = run.message("n1", "n3", "Failed")
+    run.add("deliver", "n2", send, **fields)
+    lines = run.sketch(focus=focus, wrong=send if is_marked else "", about=[send, failed]).text
+    if is_marked:
+        assert lines[1:] == ("2.000 s  n1 → n2: Forward() ✗", "4.000 s  n1 → n3: Failed()")
+    else:
+        assert lines[1:] == ("4.000 s  n1 → n3: Failed()", "5.000 s  n1 → n2: Forward() (sent at 2.000 s)")
+
+
+def test_a_cause_is_drawn_with_its_reply_and_its_lost_message(run):
+    cause = run.call("Write", "Done")
+    run.message("n1", "n2", "Copy", cause, fate="drop")
+    for number in range(20):
+        focus = run.call("Read", "Missing", number=number)
+    lines = run.sketch(timed=False, focus=focus, causes=[cause]).text
+    assert lines[:3] == ("c1 → n1: Write()", "n1 → c1: Done()", "n1 → n2: Copy() lost")
+
+
+def test_only_a_message_that_was_sent_before_a_restart_says_so(run):
+    fields = {"src": "n2", "dst": "n1", "type": "Copy"}
+    send = run.add("send", "n2", **fields)
+    run.add("crash", "n1", detail="SIGKILL")
+    run.add("restart", "n1")
+    run.add("deliver", "n1", send, **fields)
+    picture = run.sketch(timed=False, focus=run.message("n2", "n1", "Copy"))
+    assert picture.text[1:] == ("n2 → n1: Copy() (sent before n1's restart)", "n2 → n1: Copy()")
+    assert "(sent before n1's restart)" in labels(picture)
+
+
+@pytest.mark.parametrize(
+    ("interruption", "note"),
+    [("restart", " (answers a call from before n1's restart)"), ("reply", " (answers an earlier call)"), ("", "")],
+)
+def test_an_answer_is_old_only_if_its_call_is_over(run, interruption, note):
+    request = run.message("c2.1", "n1", "Write", run.add("invoke", "c2", type="Write", detail="Write()"))
+    query = run.message("n1", "n2", "Query", request)
+    if interruption == "restart":
+        run.add("crash", "n1", detail="SIGKILL")
+        run.add("restart", "n1")
+    elif interruption == "reply":
+        run.message("n1", "c2.1", "Done", request)
+    run.call("Read", None)
+    found = run.message("n2", "n1", "Found", query)
+    assert f"n2 → n1: Found(){note}" in run.sketch(timed=False, focus=found).text

@@ -15,6 +15,7 @@ from ds101.labs import Lab, NotYet
 from ds101.labs.ladders import Ladder, Peer, ladder, repetition
 from ds101.labs.ladders.climb import climb
 from ds101.labs.reports.card import evidence
+from ds101.labs.reports.card.causes import causes_of
 from ds101.labs.reports.card.evidence import shortened, step_evidence
 from ds101.labs.stages import judge_in_stages
 from ds101.world.faults import CrashPoint
@@ -315,3 +316,48 @@ def test_the_helper_that_computed_a_sent_value_is_shown(evidence_for):
     distractions = "total = max(0, request.amount)\n" * 12
     shown = evidence_for(f"{helper}value = guess()\n{distractions}self.send(sender, Total(value))", expects_total)
     assert "return 7" in [line.text.strip() for line in shown.code.lines]
+
+
+@pytest.mark.parametrize(
+    "update", ["self.total = request.amount", "self.total += 1", "self.total = 7\nseen = self.total"]
+)
+def test_a_restart_is_not_blamed_for_an_attribute_that_is_only_written(evidence_for, update):
+    def restarts(example):
+        """Add the amounts."""
+        example.call("n1", Add(2))
+        example.restart("n1")
+        example.expect("n1", Add(3), Total(5))
+
+    shown = evidence_for(f"{update}\nself.send(sender, Total(0))", restarts)
+    assert not shown.code.reason
+    assert list(facts(shown).values()) == ["sent the `Total`"]
+
+
+def test_the_run_shows_a_faulty_message_to_a_third_node_where_it_was_sent(evidence_for):
+    def blames_the_copy(example):
+        """Add the amounts."""
+        example.call("n1", Add(2))
+        example.call("n1", Look())
+        example.fail("n2 got a total.", about=example.sent(Total, receiver="n2"))
+
+    shown = evidence_for('self.send("n2", Total(9))', blames_the_copy)
+    assert shown.run[1:] == ("n1 → n2: Total(amount=9)", "n1: Look() → Total(amount=0)")
+
+
+@pytest.mark.parametrize(("operator", "amounts"), [("-=", [3, 2]), ("=", [3])])
+def test_an_earlier_write_is_a_cause_only_if_its_value_was_read(evidence_for, operator, amounts):
+    recording = evidence_for(f"self.total {operator} request.amount").debugger.recording
+    causes = causes_of(recording, [step for step in recording.steps if step.lines and step.event.type == "Look"])
+    assert [step.event.body["amount"] for step in causes if step.event.type == "Add"] == amounts
+
+
+def test_a_faulty_message_is_never_listed_before_a_note_that_describes_its_cause(evidence_for):
+    def sums_up(example):
+        """Add the amounts."""
+        example.call("n1", Add(2))
+        example.lines.pop()
+        example.note("A client adds 2.")
+        example.fail("n2 got a total.", about=example.sent(Total, receiver="n2"))
+
+    shown = evidence_for('self.send("n2", Total(9))', sums_up)
+    assert shown.run == ("A client adds 2.", "The faulty message was n1 → n2: Total(amount=9).")
