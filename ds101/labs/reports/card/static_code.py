@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import linecache
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence
@@ -10,11 +11,12 @@ from dataclasses import replace
 from ds101.checks.result import CheckResult
 from ds101.debugger.line_tracer import Line
 from ds101.introspection.source_location import cell_of
-from ds101.labs.reports.card.focus import fault_of, faulty_line
+from ds101.labs.reports.card.focus import KEPT_VALUE, fault_of, faulty_line
 from ds101.labs.reports.card.marks import handler_mark, marks_at
 from ds101.labs.reports.card.model import Excerpt, MarkKind
 from ds101.labs.reports.card.relevance import MAX_HANDLER_LINES, most_related
 from ds101.labs.reports.excerpts import class_at, definitions, function_at, is_leftover, listing, text_at, window
+from ds101.labs.reports.writes import assigned_at
 from ds101.labs.specification import Parts
 from ds101.labs.stages.crash_results import MESSAGE_LIMIT, NO_FLOOD
 from ds101.trace import Trace
@@ -28,7 +30,10 @@ def static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     if result.to_do:
         return _stub(result, parts)
     if line := faulty_line(result):
-        return _excerpt(_around_error(line, parts), line, fault_of(result), "error")
+        lines = _around_error(line, parts)
+        if fault_of(result) == KEPT_VALUE:
+            lines = list(dict.fromkeys(lines + _builders(result.evidence.message, line.file)))
+        return _excerpt(lines, line, fault_of(result), "error")
     if result.trace is None:
         return _called_functions(result, parts) if parts else None
     functions = definitions(parts).values()
@@ -75,6 +80,13 @@ def _around_error(line: Line, parts: Parts) -> list[Line]:
     if task and task not in lines and text_at(line).lstrip().startswith("raise "):
         return [*window(line, 3), *function_at(task)]  # The task's function may have had to catch the exception.
     return lines
+
+
+def _builders(message: str, file: str) -> list[Line]:
+    """Return the code that assigns the inner attributes on the path to an uncopyable value."""
+    inner = re.findall(r"\.(\w+)", message.partition(" holds ")[0])[1:]
+    lines = (Line(file, number) for number, _ in enumerate(linecache.getlines(file), 1))
+    return [near for line in lines if assigned_at(line).intersection(inner) for near in window(line, 3)]
 
 
 def _called_functions(result: CheckResult, parts: Parts) -> Excerpt | None:
