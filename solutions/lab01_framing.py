@@ -49,69 +49,26 @@ two_readers()
 # |---|---|
 # | `00 00 00 03` | `68 c3 b6` |
 #
-# Suppose that these seven bytes arrive in three pieces. The decoder appends each piece to a buffer and then checks
-# whether the buffer starts with a complete frame:
-#
-# | Piece | Buffer | Result |
-# |---|---|---|
-# | `00 00` | `00 00` | No message yet. The header is incomplete. |
-# | `00 03 68` | `00 00 00 03 68` | No message yet. Only 1 of the 3 payload bytes has arrived. |
-# | `c3 b6` | `00 00 00 03 68 c3 b6` | The frame is complete, and the decoder returns `hö`. |
-#
-# If the last piece had been longer, the extra bytes would have belonged to the next frame, and the decoder would have
-# had to keep them. A single piece can finish one frame, contain three more, and start a fifth.
-#
-# ### What else can go wrong
-#
-# The program at the other end of a connection is called the peer. Your code has to survive four kinds of trouble with
-# it.
-#
-# - *The peer sends a bad length.* The header `ff ff ff ff` announces about 4 GiB. A receiver that trusts it may run out
-#   of memory, so our protocol has a maximum payload size, `LIMIT`. The header alone is enough to detect a violation.
-# - *The peer exits or crashes.* Its stream ends, and `recv` returns `b""` (or raises an `OSError` if the connection was
-#   reset). Between frames, that is a normal way to finish. In the middle of a frame, it means that a message was lost,
-#   which the application needs to know.
-# - *The peer goes silent.* It may be slow, its machine may have lost power, or the network may be partitioned, and you
-#   cannot tell which. All you can do is stop waiting after a while. A socket's timeout limits a single call, so a peer
-#   that sends one byte just before each timeout can keep you waiting for hours. To limit a whole operation, you need a
-#   **deadline**: one fixed point in time that all of its calls share.
-# - *The peer stops reading.* Your data fills the buffers between the two programs, and TCP's flow control then makes
-#   `sendall` block. Sending needs a time limit too.
-#
 # ### System model
 #
 # The client and the server are real processes on one machine, connected by TCP. Bytes arrive unchanged and in order,
-# but the stream may be split or joined at any point, delayed, or cut off. A peer may crash at any moment, stop reading
-# or writing, or send arbitrary bytes.
+# but the stream may be split or joined at any point, delayed, or cut off. The program at the other end of a connection,
+# which is called the peer, may crash at any moment, stop reading or writing, or send arbitrary bytes.
 
 # %% [markdown]
 # ## The API
 #
-# The lab provides these names:
+# Task 1 uses these names, and the later tasks introduce the others:
 #
 # | Name | Description |
 # |---|---|
 # | `LIMIT` | The maximum size of a payload: `2**20` bytes, or 1 MiB. |
 # | `FrameTooLarge` | The exception for a message or a header whose length exceeds `LIMIT`. |
-# | `Truncated` | The exception for a stream that ends inside a frame or before the reply. Both exceptions are subclasses of `FramingError`, which is a `ValueError`. |
-# | `time_left(deadline)` | Returns the seconds until `deadline`, which is a value of `time.monotonic()`. Raises `TimeoutError` if the deadline has passed. |
-# | `running(serve, timeout)` | Runs your server in a separate process, and prints its PID and address: `with running(serve) as address:` |
-# | `Proxy(address)` | Forwards connections from `proxy.address` to the server. `proxy.link(slice=1)` splits the stream into 1-byte pieces. |
 # | `check("lab01", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. |
 #
-# You will also need these methods from Python's `socket` module:
-#
-# | Method | Description |
-# |---|---|
-# | `listener.accept()` | Waits for a client and returns `(connection, address)`. |
-# | `connection.recv(n)` | Waits for data and returns 1 to `n` bytes, or `b""` at the end of the stream. |
-# | `connection.send(data)` | Sends a prefix of `data` and returns its length. Under `check` and `running`, it sends at most 16 KiB on every operating system. |
-# | `connection.sendall(data)` | Returns when the operating system has accepted all of `data`. The socket's timeout applies to the whole call, however much progress it makes. |
-# | `connection.settimeout(s)` | Makes each later call raise `TimeoutError`, which is an `OSError`, if it waits longer than `s` seconds. |
-#
 # The checks run your code in separate processes with a time limit, so an infinite loop cannot hang your notebook. They
-# test deadlines only with timeouts of up to a few seconds, and they do not measure memory use. This lab has no nodes,
-# so [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the introductory lab (lab00) do
+# do not measure memory use. This lab has no nodes, so
+# [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the introductory lab (lab00) do
 # not restrict your code.
 
 # %%
@@ -182,6 +139,29 @@ check("lab01", encode, seed=seed, size=size)
 
 # %% [markdown]
 # ## Task 2 · Decode a byte stream
+#
+# Suppose that the seven bytes of the worked example's frame for `hö` arrive in three pieces. A decoder appends each
+# piece to a buffer and then checks whether the buffer starts with a complete frame:
+#
+# | Piece | Buffer | Result |
+# |---|---|---|
+# | `00 00` | `00 00` | No message yet. The header is incomplete. |
+# | `00 03 68` | `00 00 00 03 68` | No message yet. Only 1 of the 3 payload bytes has arrived. |
+# | `c3 b6` | `00 00 00 03 68 c3 b6` | The frame is complete, and the decoder returns `hö`. |
+#
+# If the last piece had been longer, the extra bytes would have belonged to the next frame, and the decoder would have
+# had to keep them. A single piece can finish one frame, contain three more, and start a fifth.
+#
+# A decoder must also detect two kinds of trouble with the peer:
+#
+# - *The peer sends a bad length.* The header `ff ff ff ff` announces about 4 GiB. A receiver that trusts it may run out
+#   of memory, so our protocol has a maximum payload size, `LIMIT`. The header alone is enough to detect a violation.
+# - *The peer exits or crashes.* Its stream ends. Between frames, that is a normal way to finish. In the middle of a
+#   frame, it means that a message was lost, which you report by raising `Truncated`.
+#
+# Both `Truncated` and `FrameTooLarge` are subclasses of `FramingError`, which is a `ValueError`.
+#
+# ### What to write
 #
 # Write `Decoder`. It takes pieces of a byte stream and returns messages. Because it never touches a socket, you can
 # test it in a cell by feeding it one piece at a time, which is also what the check does.
@@ -273,7 +253,7 @@ check("lab01", Decoder, seed=seed, size=size)
 # %% [markdown]
 # <details><summary>Hint 1</summary>
 #
-# Repeat the worked example on paper for two frames that arrive as `00 00 00 01 61 00` and `00 00 01 62`. What must you
+# Repeat this task's example on paper for two frames that arrive as `00 00 00 01 61 00` and `00 00 01 62`. What must you
 # remember between the two pieces?
 # </details>
 # <details><summary>Hint 2</summary>
@@ -290,6 +270,28 @@ check("lab01", Decoder, seed=seed, size=size)
 
 # %% [markdown]
 # ## Task 3 · Write a client with a deadline
+#
+# When the peer exits or crashes, `recv` returns `b""`, or raises an `OSError` if the connection was reset. Two other
+# kinds of trouble give you no such sign:
+#
+# - *The peer goes silent.* It may be slow, its machine may have lost power, or the network may be partitioned, and you
+#   cannot tell which. All you can do is stop waiting after a while. A socket's timeout limits a single call, so a peer
+#   that sends one byte just before each timeout can keep you waiting for hours. To limit a whole operation, you need a
+#   **deadline**: one fixed point in time that all of its calls share.
+# - *The peer stops reading.* Your data fills the buffers between the two programs, and TCP's flow control then makes
+#   `sendall` block. Sending needs a time limit too.
+#
+# You will need these methods from Python's `socket` module, and the lab's function `time_left`:
+#
+# | Name | Description |
+# |---|---|
+# | `connection.recv(n)` | Waits for data and returns 1 to `n` bytes, or `b""` at the end of the stream. |
+# | `connection.send(data)` | Sends a prefix of `data` and returns its length. Under `check` and in the experiment, it sends at most 16 KiB on every operating system. |
+# | `connection.sendall(data)` | Returns when the operating system has accepted all of `data`. The socket's timeout applies to the whole call, however much progress it makes. |
+# | `connection.settimeout(s)` | Makes each later call raise `TimeoutError`, which is an `OSError`, if it waits longer than `s` seconds. |
+# | `time_left(deadline)` | Returns the seconds until `deadline`, which is a value of `time.monotonic()`. Raises `TimeoutError` if the deadline has passed. |
+#
+# ### What to write
 #
 # Write `exchange`, which sends one message and returns the reply. This is the core of a remote procedure call.
 #
@@ -308,6 +310,8 @@ check("lab01", Decoder, seed=seed, size=size)
 # If the peer closes the connection before the reply is complete, raise `Truncated`. If it resets the connection, you
 # may either raise `Truncated` or let the socket's `OSError` propagate. The checks do not send invalid replies, and they
 # do not use a connection again after an error.
+#
+# The checks test deadlines only with timeouts of up to a few seconds.
 #
 # If your `encode` or `Decoder` still has a bug, the checks of this task and the next one substitute the reference
 # version and say so in their report, so that one bug does not cost you points twice. You must attempt both first: a
@@ -371,6 +375,11 @@ check("lab01", exchange, seed=seed, size=size)
 # Write `serve`, an **echo server**, which sends every message back to the client that sent it. It receives a socket
 # that is already listening, and it never returns. You may serve one client at a time. If a client fails or keeps you
 # waiting for `timeout` seconds, close its connection and continue with the next one.
+#
+# | Name | Description |
+# |---|---|
+# | `listener.accept()` | Waits for a client and returns `(connection, address)`. |
+# | `running(serve, timeout)` | Runs your server in a separate process, and prints its PID and address: `with running(serve) as address:` |
 #
 # <!-- steps of serve -->
 #
@@ -449,6 +458,10 @@ check("lab01", serve, seed=seed, size=size)
 #
 # This experiment runs your server and a proxy as real processes. The proxy sits between your client and your server,
 # and it forwards the stream in pieces of at most `SLICE` bytes.
+#
+# | Name | Description |
+# |---|---|
+# | `Proxy(address)` | Forwards connections from `proxy.address` to the server. `proxy.link(slice=1)` splits the stream into 1-byte pieces. |
 #
 # **Predict.** Your client sends `naïve café`. With `SLICE = 1`, how many pieces will the proxy forward to the server?
 # Will the reply be affected? Run the cell, and then try 3, 14 and 1000.

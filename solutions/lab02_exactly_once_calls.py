@@ -165,18 +165,10 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # charge that it never made. The server must therefore store the charge and the reply *atomically*, in a single write,
 # before it sends the reply.
 #
-# ### Giving up
+# ### Canceling an operation
 #
-# A passenger cannot wait forever. By the deadline, the client must report one of three outcomes:
-#
-# | Outcome | Meaning | Evidence that the client needs |
-# |---|---|---|
-# | `Done` | The card was charged. | The server's `Reply` |
-# | `Failed` | The card was not charged, and this operation will never charge it. | The server's `Cancelled` |
-# | `Unknown` | The card may or may not have been charged. | None |
-#
-# A timeout does not justify `Failed`, because a delayed request could still reach the server. To rule that out, the
-# client sends a `Cancel` with the operation's sequence number. If the server has not seen that number, it records
+# A client that gives up must make sure that a delayed request cannot still charge the card, so it sends a `Cancel` with
+# the operation's sequence number. If the server has not seen that number, it records
 # `Cancelled` in the deduplication table, and a request that arrives later is treated as a duplicate. If the server has
 # already executed the operation, it is too late to cancel, and the server resends the `Reply`.
 #
@@ -192,15 +184,6 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # | `Cancel(n2, 8)` | The client has given up on 8 | `Cancelled(8)` | `Cancelled(8)` |
 # | `Request(n2, 8, bo)` | The delayed request | Unchanged | `Cancelled(8)` |
 # | `Request(n2, 7, ada)` | A very late duplicate | Unchanged | Nothing |
-#
-# ### When the table is lost
-#
-# Writing to disk for every request is slow, so some servers keep the table in memory. A server that loses its
-# deduplication table in a crash must reject every request that it might have executed before the crash. To recognize
-# those requests, it takes a new **incarnation number** each time it starts, which costs only one disk write per
-# restart. Every request names the incarnation that it is addressed to, and the server refuses requests for any other
-# incarnation. The refusal tells the client the current number. If an operation was addressed to an incarnation that
-# crashed before its answer got through, the outcome is `Unknown`.
 #
 # ### System model
 #
@@ -218,43 +201,42 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # %% [markdown]
 # ## The API
 #
-# These are the messages and timers of the protocol:
+# Task 1 uses these messages, and the later tasks introduce the others:
 #
 # | Name | Direction | Meaning |
 # |---|---|---|
-# | `Charge(card, within)` | Passenger to client | Charge this card once, and report the outcome within `within` seconds. |
-# | `Done(card, charges)`, `Failed()`, `Unknown()` | Client to passenger | The outcome. `Done` repeats the fields of the server's `Reply`. |
-# | `Request(client, number, card, incarnation)` | Client to server | Execute this operation. The default incarnation, 0, means that the client does not know it yet. |
-# | `Cancel(client, number, incarnation)` | Client to server | Cancel this operation, unless it has already been executed. |
+# | `Request(client, number, card)` | Client to server | Execute this operation. |
+# | `Cancel(client, number)` | Client to server | Cancel this operation, unless it has already been executed. |
 # | `Reply(number, card, charges)` | Server to client | The operation was executed, which brought the card's total to `charges`. |
 # | `Cancelled(number)` | Server to client | The operation was not executed and never will be. |
-# | `Refused(number, incarnation)` | Server to client | The message was not addressed to the server's current incarnation, which is `incarnation`. |
 # | `Read(card)`, `Charges(card, charges)` | To the server and back | A query for the number of times that a card has been charged, and its answer. |
-# | `RetryDue(number)`, `GiveUpDue(number)`, `Deadline(number)` | Client timers | It is time to retry, to start canceling, or to report the outcome. |
 #
-# Your nodes can use the following:
+# `self.storage` is a dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it
+# returns. Values that you read from it are read-only, so copy them before you change them.
+#
+# <details><summary>What every node can do</summary>
 #
 # | Name | Description |
 # |---|---|
-# | `SERVER`, `RETRY` | The server's address, and a suitable interval between retries (0.1 seconds). |
 # | `start(self)` | Runs when the node starts and after every restart. A crash erases all attributes. |
 # | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. |
 # | `self.id` | This node's name. |
 # | `self.send(to, message)` | Sends a message when the handler returns. |
 # | `self.set_timer(timer, after=seconds)` | Sets a timer, replacing an equal timer if there is one. |
 # | `self.cancel_timer(timer)` | Cancels a timer. |
-# | `self.storage` | A dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it returns. Values that you read from it are read-only, so copy them before you change them. |
-# | `check("lab02", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. Grading runs as many trials, with another seed. |
 #
 # You may also define your own messages by subclassing `ds101.Message`. The passengers and the check's own clients
 # ignore them, so your server must work with the given messages alone. A subclass of a given message counts as that
 # message.
+# </details>
 #
-# The checks use model checking, simulation with injected faults, and real processes.
+# `check` uses model checking, simulation with injected faults, and real processes. Grading runs as many trials, with
+# another seed.
+#
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
-# **After you change a class, rerun the cells below it.**
+# After you change a class, rerun the cells below it before an experiment, or if your editor is not JupyterLab.
 
 # %%
 from ds101 import Cluster, Node, on
@@ -282,12 +264,12 @@ from ds101.labs.lab02 import (
 # ## Task 1 · Deduplicate requests on the server
 #
 # Write `Server`, which charges each operation at most once, however often its request arrives and whenever the server
-# crashes. Use `request.client` to identify the client, and send your answer to `sender`. You can ignore incarnation
-# numbers in this task.
+# crashes. Use `request.client` to identify the client, and send your answer to `sender`. The messages' `incarnation`
+# field does not matter until Task 3.
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
-# <!-- steps of Server -->
+# <!-- steps of Server, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -403,6 +385,30 @@ check("lab02", Server, seed=seed, size=size)
 
 # %% [markdown]
 # ## Task 2 · Retry and cancel on the client
+#
+# A passenger cannot wait forever. By the deadline, the client must report one of three outcomes:
+#
+# | Outcome | Meaning | Evidence that the client needs |
+# |---|---|---|
+# | `Done` | The card was charged. | The server's `Reply` |
+# | `Failed` | The card was not charged, and this operation will never charge it. | The server's `Cancelled` |
+# | `Unknown` | The card may or may not have been charged. | None |
+#
+# A timeout does not justify `Failed`, because a delayed request could still reach the server. To rule that out, the
+# client sends a `Cancel` and waits for the answer.
+#
+# In addition to the messages of Task 1, the client uses these messages and timers:
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Charge(card, within)` | Passenger to client | Charge this card once, and report the outcome within `within` seconds. |
+# | `Done(card, charges)`, `Failed()`, `Unknown()` | Client to passenger | The outcome. `Done` repeats the fields of the server's `Reply`. |
+# | `RetryDue(number)`, `GiveUpDue(number)`, `Deadline(number)` | Client timers | It is time to retry, to start canceling, or to report the outcome. |
+#
+# As in the warm-up, `self.id` is the client's name, `SERVER` is the server's address, and `RETRY` is a suitable
+# interval between retries (0.1 seconds).
+#
+# ### What to write
 #
 # Write `Client`, except for `be_refused`, which belongs to Task 3. When a passenger sends a `Charge`, the client asks
 # the server to charge the card, and it reports exactly one outcome within `charge.within` seconds: `Done`, `Failed` or
@@ -601,9 +607,23 @@ operate("lab02", Server, Client)
 # %% [markdown]
 # ## Task 3 · Stay safe without a durable table
 #
+# Writing to disk for every request is slow, so some servers keep the table in memory. A server that loses its
+# deduplication table in a crash must reject every request that it might have executed before the crash. To recognize
+# those requests, it takes a new **incarnation number** each time it starts, which costs only one disk write per
+# restart. Every request names the incarnation that it is addressed to, and the server refuses requests for any other
+# incarnation. The refusal tells the client the current number. If an operation was addressed to an incarnation that
+# crashed before its answer got through, the outcome is `Unknown`.
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Request(client, number, card, incarnation)`, `Cancel(client, number, incarnation)` | Client to server | The last field names the incarnation. Its default, 0, means that the client does not know the number yet. |
+# | `Refused(number, incarnation)` | Server to client | The message was not addressed to the server's current incarnation, which is `incarnation`. |
+#
+# ### What to write
+#
 # Write `VolatileServer`, which keeps its charges and its deduplication table in memory and loses both in a crash. It
 # stores only its incarnation number. A charge may now be lost in a crash, but no operation may be executed twice, even
-# by different incarnations. For the last three steps, return to your `Client`, write `be_refused`, and rerun its cell.
+# by different incarnations. For the last three steps, return to your `Client` and write `be_refused`.
 #
 # <!-- steps of VolatileServer -->
 #

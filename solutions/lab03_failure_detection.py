@@ -31,34 +31,7 @@ false_alarm()
 # - **Accuracy**: running nodes are not suspected.
 #
 # Either one is easy on its own: suspect all peers, or suspect none. Both together are impossible if messages can take
-# arbitrarily long. However, if the delays have *some* bound, a detector can learn that unknown bound from its
-# own false suspicions. It then has **eventual accuracy**: after a while, it stops suspecting running nodes.
-#
-# ### A worked example
-#
-# Suppose that n2 sends a heartbeat every second, but now and then it freezes for a few seconds. Two detectors watch it,
-# and both begin with a timeout of 3 seconds. The adaptive one doubles its timeout after each *false suspicion*, which
-# it recognizes when a heartbeat arrives from a peer that it suspects.
-#
-# | Time | Event | Fixed timeout | Adaptive timeout |
-# |---|---|---|---|
-# | 10 s | A heartbeat arrives, and then n2 freezes. | trusts | trusts |
-# | 13 s | | *suspects* | *suspects* |
-# | 15 s | A heartbeat arrives. | trusts | trusts, and the timeout becomes 6 s |
-# | 20 s | A heartbeat arrives, and then n2 freezes. | trusts | trusts |
-# | 23 s | | *suspects* | trusts |
-# | 25 s | A heartbeat arrives, and then n2 crashes. | trusts | trusts |
-# | 28 s | | *suspects* | trusts |
-# | 31 s | | *suspects* | *suspects* |
-#
-# The adaptive detector avoids the second mistake, and it pays by noticing the real crash three seconds later.
-#
-# ### From heartbeats to probes
-#
-# Heartbeats have two more problems. With *n* nodes, each node sends *n* − 1 messages per round, and no timeout helps if
-# the link itself is broken. The **SWIM** protocol solves both. In each round, a node *probes* just one peer with a
-# ping. If no answer comes, it asks a few other peers to ping that target too, which is an **indirect probe**. Nodes
-# also attach their verdicts to the messages that they send anyway, so one node's discovery soon reaches the rest.
+# arbitrarily long.
 #
 # ### Thinking in handlers
 #
@@ -81,15 +54,13 @@ false_alarm()
 # %% [markdown]
 # ## The API
 #
-# | Message or timer | Tasks | Meaning |
-# |---|---|---|
-# | `Heartbeat()` | 1, 2 | The sender is running. |
-# | `Ping(origin, number, news)` | 3, 4 | Please answer. The node named `origin` began this probe and gave it the integer `number`. |
-# | `Ack(origin, number, news)` | 3, 4 | The answer to a `Ping`, with the same `origin` and `number`. |
-# | `PingRequest(target, number)` | 3, 4 | Please ping `target` as part of my probe `number`. |
-# | `Round()` | all | A timer for the next round. |
-# | `Silence(peer)` | 1, 2 | A timer for one peer's timeout. Each peer has a separate one. |
-# | `AckTimeout()` | 3, 4 | A timer that ends the wait for a direct `Ack`. |
+# Tasks 1 and 2 use one message and two timers, and Task 3 introduces the others:
+#
+# | Message or timer | Meaning |
+# |---|---|
+# | `Heartbeat()` | A message that says that its sender is running. |
+# | `Round()` | A timer for the next round. |
+# | `Silence(peer)` | A timer for one peer's timeout. Each peer has a separate one. |
 #
 # Your nodes inherit from `Detector` and can use the following. They do not need `self.storage`.
 #
@@ -97,17 +68,21 @@ false_alarm()
 # |---|---|
 # | `self.suspect(peer)`, `self.trust(peer)` | Set your verdict about a peer. **The checks see only these calls and your messages.** Repeating a verdict does nothing. |
 # | `self.is_suspected(peer)` | Returns your current verdict. After a start or restart, all peers are trusted. |
-# | `self.PERIOD`, `self.TIMEOUT`, `self.HELPERS` | Settings that the checks vary. `PERIOD` is 0.05 to 2 seconds, `TIMEOUT` is 3 to 8 times `PERIOD`, and `HELPERS` is 1 to 3. |
-# | `start(self)` | Runs when the node starts and after every restart. |
-# | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. |
+# | `self.PERIOD`, `self.TIMEOUT` | Settings that the checks vary. `PERIOD` is 0.05 to 2 seconds, and `TIMEOUT` is 3 to 8 times `PERIOD`. |
 # | `self.id`, `self.peers` | This node's name, and a tuple of the other nodes' names. |
 # | `self.send(to, message)`, `self.broadcast(message)` | Send a message to one node, or to all peers. |
+# | `self.now()` | The time in seconds. It does not return to zero when a node restarts. |
+# | `check("lab03", ..., seed=1, size=1)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. Another `seed` gives other random trials, and `size` multiplies their number. |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
+# | `start(self)` | Runs when the node starts and after every restart. |
+# | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. |
 # | `self.set_timer(timer, after=seconds)` | Sets a timer that fires once. It replaces a pending timer that is equal to it. |
 # | `self.cancel_timer(timer)` | Cancels a pending timer, if there is one. |
-# | `self.now()` | The time in seconds. It does not return to zero when a node restarts. |
-# | `self.random` | A random number generator, as in `self.random.sample(names, count)`. Python's `random` module is not allowed. |
-# | `self.outgoing_news()`, `self.merge_news(news)` | Return the `news` for a message that you create, and process the `news` of one that you receive. They return `{}` and do nothing until you override them in Task 4. |
-# | `check("lab03", ..., seed=1, size=1)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. Another `seed` gives other random trials, and `size` multiplies their number. |
+# </details>
 #
 # You may also define your own messages by subclassing `ds101.Message`. They count toward each task's limit on messages,
 # and only a `Heartbeat` ends a silence.
@@ -115,8 +90,8 @@ false_alarm()
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
-# You may add methods of your own. Task 2 inherits from Task 1, and Task 4 from Task 3. **After you change a class,
-# rerun the cells below it.**
+# You may add methods of your own. Task 2 inherits from Task 1, and Task 4 from Task 3. After you change a class, rerun
+# the cells below it before an experiment, or if your editor is not JupyterLab.
 
 # %%
 from ds101 import on
@@ -247,6 +222,31 @@ operate("lab03", FixedDetector)
 # %% [markdown]
 # ## Task 2 · Learn from false suspicions
 #
+# A fixed timeout makes the same mistake again whenever a peer is slow. However, if the delays have *some* bound, a
+# detector can learn that unknown bound from its own false suspicions. It then has **eventual accuracy**: after a while,
+# it stops suspecting running nodes.
+#
+# ### A worked example
+#
+# Suppose that n2 sends a heartbeat every second, but now and then it freezes for a few seconds. Two detectors watch it,
+# and both begin with a timeout of 3 seconds. The adaptive one doubles its timeout after each *false suspicion*, which
+# it recognizes when a heartbeat arrives from a peer that it suspects.
+#
+# | Time | Event | Fixed timeout | Adaptive timeout |
+# |---|---|---|---|
+# | 10 s | A heartbeat arrives, and then n2 freezes. | trusts | trusts |
+# | 13 s | | *suspects* | *suspects* |
+# | 15 s | A heartbeat arrives. | trusts | trusts, and the timeout becomes 6 s |
+# | 20 s | A heartbeat arrives, and then n2 freezes. | trusts | trusts |
+# | 23 s | | *suspects* | trusts |
+# | 25 s | A heartbeat arrives, and then n2 crashes. | trusts | trusts |
+# | 28 s | | *suspects* | trusts |
+# | 31 s | | *suspects* | *suspects* |
+#
+# The adaptive detector avoids the second mistake, and it pays by noticing the real crash three seconds later.
+#
+# ### What to write
+#
 # Write `AdaptiveDetector`, which keeps a separate timeout for each peer, as in the worked example. Every timeout begins
 # at `TIMEOUT` after a start or restart, and it grows whenever a heartbeat shows that a suspicion of that peer was
 # false.
@@ -327,15 +327,32 @@ check("lab03", AdaptiveDetector, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · Probe directly and indirectly
 #
+# Heartbeats have two more problems. With *n* nodes, each node sends *n* − 1 messages per round, and no timeout helps if
+# the link itself is broken. The **SWIM** protocol solves both. In each round, a node *probes* just one peer with a
+# ping. If no answer comes, it asks a few other peers to ping that target too, which is an **indirect probe**. Nodes
+# also attach their verdicts to the messages that they send anyway, so one node's discovery soon reaches the rest.
+#
+# | Name | Description |
+# |---|---|
+# | `Ping(origin, number, news)` | Please answer. The node named `origin` began this probe and gave it the integer `number`. In Task 4, `news` will carry the verdicts. |
+# | `Ack(origin, number, news)` | The answer to a `Ping`, with the same `origin` and `number`. |
+# | `PingRequest(target, number)` | Please ping `target` as part of my probe `number`. |
+# | `AckTimeout()` | A timer that ends the wait for a direct `Ack`. |
+# | `self.HELPERS` | The number of peers to ask for an indirect probe. The checks vary it from 1 to 3. |
+# | `self.random` | A random number generator, as in `self.random.sample(names, count)`. Python's `random` module is not allowed. |
+# | `self.outgoing_news()`, `self.merge_news(news)` | Return the `news` for a message that you create, and process the `news` of one that you receive. They return `{}` and do nothing until you override them in Task 4. |
+#
+# ### What to write
+#
 # Write `Prober`, which sends no heartbeats. In each round, it pings one peer, the *target* of that round's probe. If no
 # `Ack` has arrived after a third of the round, it asks other peers, its *helpers*, to ping the target too and to pass
 # the `Ack` back. When the round ends, it trusts the target if an `Ack` has arrived by either route, and suspects it
 # otherwise. Every node also answers pings and acts as a helper for the others.
 #
 # Pass `self.outgoing_news()` as the `news` of each `Ping` and `Ack` that you create, and keep the two calls of
-# `merge_news` in the starter code. They have no effect until Task 4.
+# `merge_news` in the starter code.
 #
-# <!-- steps of Prober -->
+# <!-- steps of Prober, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -487,8 +504,6 @@ check("lab03", Prober, seed=seed, size=size)
 # suspicion is newer. When a node hears that it is suspected, it picks a higher number, which is called a
 # **refutation**.
 #
-# <!-- steps of Swim -->
-#
 # In this example, n3 refutes a false suspicion:
 #
 # | Event | n1's entry for n3 | n3's entry for itself |
@@ -498,6 +513,8 @@ check("lab03", Prober, seed=seed, size=size)
 # | The suspicion reaches n3, which refutes it. | `(0, True)` | `(1, False)` |
 # | The refutation reaches n1. | `(1, False)` | `(1, False)` |
 # | An old copy of `(0, True)` reaches n1. | `(1, False)` | `(1, False)` |
+#
+# <!-- steps of Swim -->
 #
 # <details><summary>Exact rules</summary>
 #

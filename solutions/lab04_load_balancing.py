@@ -32,50 +32,6 @@ dead_backend()
 # [Chapter 04](../../course/04-when-calls-fail.ipynb), and it can be wrong, but a false alarm costs little because the
 # other backends take over.
 #
-# ### Outstanding requests reveal slow backends
-#
-# The simplest policy, round-robin, lets the healthy backends take turns. However, a slow backend passes its health
-# checks, so it keeps getting its full share while its queue grows. The policy of **least outstanding requests** instead
-# picks the backend with the fewest requests that the balancer is still waiting for.
-#
-# ### A worked example
-#
-# Backend n2 needs 10 ms for a request, and n3 needs 100 ms. Each serves one request at a time, and a request arrives
-# every 20 ms. In a tie, this balancer picks n3.
-#
-# | Arrival | Round-robin picks | Latency | Outstanding at n2 and n3 | Least outstanding picks | Latency |
-# |---|---|---|---|---|---|
-# | 0 ms | n3 | 100 ms | 0 and 0 | n3 | 100 ms |
-# | 20 ms | n2 | 10 ms | 0 and 1 | n2 | 10 ms |
-# | 40 ms | n3 | 160 ms | 0 and 1 | n2 | 10 ms |
-# | 60 ms | n2 | 10 ms | 0 and 1 | n2 | 10 ms |
-# | 80 ms | n3 | 220 ms | 0 and 1 | n2 | 10 ms |
-#
-# With round-robin, each request to n3 waits 60 ms longer than the one before. The second policy never measures a speed,
-# and yet it gives n3 only as much work as n3 can finish.
-#
-# ### Retries need a budget
-#
-# A retry hides a lost message or a crash. But when requests time out because the backends are overloaded, retries add
-# to the overload and cause more timeouts, which is a retry storm. Exponential backoff and jitter spread the retries
-# over time, but every request still turns into several attempts. A **retry budget** limits the retries to a fraction of
-# the requests. It is usually kept in a **token bucket**, a counter with an upper limit. If each request earns one token
-# and each retry costs ten, then in the long run, retries add at most 10% to the load. The tokens that were saved in
-# good times pay for a short burst of retries.
-#
-# ### Hashing keeps caches warm
-#
-# If the backends cache the pages that they build, all requests for one page, or *key*, should go to the same backend.
-# The obvious rule is `hash(key) % n`, but when `n` grows from 3 to 4, three quarters of the keys move to a backend that
-# has not cached them. With consistent hashing, only the quarter that the new backend takes over has to move. There are
-# two common ways to achieve this:
-#
-# - *Rendezvous hashing* hashes the key together with each backend's name, and the backend with the highest score wins.
-#   If a key scores 17, 82 and 40 at n2, n3 and n4, it goes to n3. If n3 dies, it goes to n4. A new backend n5 gets it
-#   only by scoring more than 82, and the other scores do not change.
-# - A *hash ring* hashes the backends and the keys to points on a circle, and a key goes to the next healthy backend
-#   clockwise. To get even shares, each backend needs many points, which are called virtual nodes.
-#
 # ### System model
 #
 # Your node is the balancer, n1. It has between one and eight backends, which the course provides. Its handlers run one
@@ -91,7 +47,7 @@ dead_backend()
 # %% [markdown]
 # ## The API
 #
-# These are the messages and timers of the protocol:
+# Task 1 uses these messages and timers, and the later tasks introduce the other names:
 #
 # | Name | Meaning |
 # |---|---|
@@ -102,44 +58,36 @@ dead_backend()
 # | `Ping()`, `Pong()` | Your health check and the reply, which a running backend sends at once, however long its queue is. |
 # | `Probe()` | The timer for the next round of health checks. |
 # | `Expire(id, attempt)` | The timer for the timeout of an attempt. |
-# | `Retry(id, attempt)` | The timer for the wait before a retry (Task 3). |
 #
 # Your nodes inherit from `Frontend` and can use the following. The checks vary all the uppercase settings, so do not
 # hard-code their values.
 #
 # | Name | Description |
 # |---|---|
+# | `self.peers` | The names of the backends, as a tuple. Their order is fixed, even across restarts. |
+# | `self.now()` | The current time in seconds. |
+# | `self.PERIOD`, `self.TIMEOUT` | The time between health checks (0.05 to 0.4 s, by default 0.1 s), and the timeout of an attempt (half a period to eight periods, by default 1 s). |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
 # | `start(self)` | Runs when the node starts or restarts. Create your attributes here. A subclass that overrides it should call `super().start()`. |
 # | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. To replace a handler in a subclass, use the same method name. Repeating `@on` there is optional. |
-# | `self.peers` | The names of the backends, as a tuple. Their order is fixed, even across restarts. |
 # | `self.send(to, message)`, `self.broadcast(message)` | Sends a message to one backend or client, or to all backends. |
 # | `self.set_timer(timer, after=seconds)`, `self.cancel_timer(timer)` | Sets or cancels a timer, which fires once. Timers with different fields are independent. |
-# | `self.now()` | The current time in seconds. |
 # | `self.random` | A random number generator, as in `self.random.uniform(low, high)`. Python's `random` module is not allowed, because runs must be reproducible. |
-# | `self.PERIOD`, `self.TIMEOUT` | The time between health checks (0.05 to 0.4 s, by default 0.1 s), and the timeout of an attempt (half a period to eight periods, by default 1 s). |
-# | `stable_hash(text)` | A function that hashes a string to a 64-bit integer (Task 4). |
 # | `check("lab04", ...)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. |
 #
 # You may also define your own messages and timers, but the backends and the clients ignore such messages. If you
 # subclass a given message, they treat it as that message and drop the fields that you added.
+# </details>
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
-# The later classes inherit from the earlier ones. **After you change a class, rerun the cells below it.**
-#
-# Once you have written `Balancer`, you can try it in a simulation of your own, where the settings have their defaults:
-#
-# ```python
-# from ds101 import Simulation
-# from ds101.labs.lab04.harness import Backend
-#
-# nodes = {"n1": Balancer, "n2": Backend, "n3": Backend}  # The balancer must be n1.
-# world = Simulation(nodes, strict_timers=True)
-# world.crash("n2")
-# world.wait(0.6)  # After five periods, n2 is dead.
-# print(world.call("n1", Request(1, "menu")))  # Response(value='menu from n3')
-# ```
+# The later classes inherit from the earlier ones. After you change a class, rerun the cells below it before an
+# experiment, or if your editor is not JupyterLab.
 
 # %%
 from ds101 import on
@@ -164,24 +112,24 @@ from ds101.labs.lab04 import (
 # %% [markdown]
 # ## Task 1 · Route around dead backends
 #
-# Write `Balancer`, which pings its backends and forwards each `Request` to the healthy ones in turn. Each client gets
-# exactly one reply: a `Response` when the backend's `Result` arrives, or `Failed` if the attempt times out or no
-# backend is healthy. An attempt is *outstanding* from its `Forward` until its `Result` or its timeout, whichever comes
-# first.
+# Write `Balancer`, which pings its backends and forwards each `Request` to the healthy ones in turn, a policy called
+# round-robin. Each client gets exactly one reply: a `Response` when the backend's `Result` arrives, or `Failed` if the
+# attempt times out or no backend is healthy. An attempt is *outstanding* from its `Forward` until its `Result` or its
+# timeout, whichever comes first.
 #
 # This is the longest task, and the other three reuse most of it. The methods without `@on` are only a suggestion, but
 # they make the later tasks short.
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
-# <!-- steps of Balancer -->
+# <!-- steps of Balancer, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
 # *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. The check accepts gaps of up to
 # 1.5 periods, also before the first ping, and it excuses a missing ping for 2.5 periods after that backend's `Result`.
 # The limit is 12 pings to a backend in any five periods, not counting those that you send while handling a `Request`,
-# a `Result`, an `Expire` or a `Retry`.
+# a `Result`, an `Expire` or Task 3's `Retry` timer.
 #
 # - A backend is *healthy* if a `Pong` from it has arrived in the last two periods. One `Pong` is enough.
 # - It is *dead* if no message from it has arrived for more than five periods, counting from the balancer's start if
@@ -359,9 +307,44 @@ operate("lab04", Balancer)
 # </details>
 #
 # In a terminal, `ds101 run lab04` starts the same service. After Task 3, try `Retrying` in a new cell there.
+#
+# You can also try `Balancer` in a simulation of your own, where the settings have their defaults:
+#
+# ```python
+# from ds101 import Simulation
+# from ds101.labs.lab04.harness import Backend
+#
+# nodes = {"n1": Balancer, "n2": Backend, "n3": Backend}  # The balancer must be n1.
+# world = Simulation(nodes, strict_timers=True)
+# world.crash("n2")
+# world.wait(0.6)  # After five periods, n2 is dead.
+# print(world.call("n1", Request(1, "menu")))  # Response(value='menu from n3')
+# ```
 
 # %% [markdown]
 # ## Task 2 · Route around slow backends
+#
+# A slow backend passes its health checks, so round-robin keeps giving it a full share while its queue grows. The policy
+# of **least outstanding requests** instead picks the backend with the fewest requests that the balancer is still
+# waiting for.
+#
+# ### A worked example
+#
+# Backend n2 needs 10 ms for a request, and n3 needs 100 ms. Each serves one request at a time, and a request arrives
+# every 20 ms. In a tie, this balancer picks n3.
+#
+# | Arrival | Round-robin picks | Latency | Outstanding at n2 and n3 | Least outstanding picks | Latency |
+# |---|---|---|---|---|---|
+# | 0 ms | n3 | 100 ms | 0 and 0 | n3 | 100 ms |
+# | 20 ms | n2 | 10 ms | 0 and 1 | n2 | 10 ms |
+# | 40 ms | n3 | 160 ms | 0 and 1 | n2 | 10 ms |
+# | 60 ms | n2 | 10 ms | 0 and 1 | n2 | 10 ms |
+# | 80 ms | n3 | 220 ms | 0 and 1 | n2 | 10 ms |
+#
+# With round-robin, each request to n3 waits 60 ms longer than the one before. The second policy never measures a speed,
+# and yet it gives n3 only as much work as n3 can finish.
+#
+# ### What to write
 #
 # Write `LeastLoaded`, a subclass of your `Balancer` that sends each request to the healthy backend with the lowest
 # *load*. A backend's load is the number of its outstanding attempts, as Task 1 defines them, so an attempt that has
@@ -424,17 +407,29 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · Retry without causing a storm
 #
+# A retry hides a lost message or a crash. But when requests time out because the backends are overloaded, retries add
+# to the overload and cause more timeouts, which is a retry storm. Exponential backoff and jitter spread the retries
+# over time, but every request still turns into several attempts. A **retry budget** limits the retries to a fraction of
+# the requests. It is usually kept in a **token bucket**, a counter with an upper limit. If each request earns one token
+# and each retry costs ten, then in the long run, retries add at most 10% to the load. The tokens that were saved in
+# good times pay for a short burst of retries.
+#
+# ### What to write
+#
 # Write `Retrying`, a subclass of your `LeastLoaded`. When an attempt times out, it may now wait and try again instead
 # of replying with `Failed`. The waits are random and grow exponentially. `MAX_ATTEMPTS` limits the attempts of each
 # request, and one token bucket limits the retries of all requests together.
 #
-# <!-- steps of Retrying -->
+# The timer for the wait before a retry is `Retry(id, attempt)`. Draw the wait with `self.random.uniform(low, high)`,
+# because Python's `random` module is not allowed.
 #
 # | Setting | Range in the checks | Default |
 # |---|---|---|
 # | `self.MAX_ATTEMPTS` | 1 to 6, including the first attempt | 3 |
 # | `self.RETRY_COST`, `self.MAX_TOKENS` | Integers, from 1 to 10 and from `RETRY_COST` to 301 | 10 and 50 |
 # | `self.BACKOFF`, `self.MAX_BACKOFF` | 0.1 to 1 times `TIMEOUT`, and 1 to 16 times `BACKOFF` | 0.1 s and 1 s |
+#
+# <!-- steps of Retrying -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -535,9 +530,23 @@ check("lab04", Retrying, seed=seed, size=size)
 # %% [markdown]
 # ## Task 4 · Send each key to the same backend
 #
+# If the backends cache the pages that they build, all requests for one page, or *key*, should go to the same backend.
+# The obvious rule is `hash(key) % n`, but when `n` grows from 3 to 4, three quarters of the keys move to a backend that
+# has not cached them. With consistent hashing, only the quarter that the new backend takes over has to move. There are
+# two common ways to achieve this:
+#
+# - *Rendezvous hashing* hashes the key together with each backend's name, and the backend with the highest score wins.
+#   If a key scores 17, 82 and 40 at n2, n3 and n4, it goes to n3. If n3 dies, it goes to n4. A new backend n5 gets it
+#   only by scoring more than 82, and the other scores do not change.
+# - A *hash ring* hashes the backends and the keys to points on a circle, and a key goes to the next healthy backend
+#   clockwise. To get even shares, each backend needs many points, which are called virtual nodes.
+#
+# ### What to write
+#
 # Write `Sticky`, a subclass of your `Balancer` that uses consistent hashing instead of round-robin. Requests for the
 # same key go to the same backend, and when a backend fails or comes up, as few keys as possible move. It does not
-# retry. Use `stable_hash` and not Python's `hash`, so that the keys stay where they are if the balancer restarts.
+# retry. The lab's function `stable_hash(text)` hashes a string to a 64-bit integer. Use it instead of Python's `hash`,
+# so that the keys stay where they are if the balancer restarts.
 #
 # <!-- steps of Sticky -->
 #
@@ -555,7 +564,7 @@ check("lab04", Retrying, seed=seed, size=size)
 # The choice may depend only on the key and the healthy backends, which rules out consistent hashing with bounded loads.
 #
 # In this task, the balancer may crash and restart. It may forget its unanswered requests, but minimal disruption must
-# hold across the restart. Use `stable_hash`, because Python's `hash` of a string changes when the interpreter restarts.
+# hold across the restart.
 # </details>
 
 

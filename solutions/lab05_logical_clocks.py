@@ -41,55 +41,27 @@ two_rooms()
 # Two different events are concurrent if neither `a → b` nor `b → a`. They need not be simultaneous. It only matters
 # that no chain of messages leads from one to the other.
 #
-# ### Lamport clocks and vector clocks
+# ### Lamport clocks
 #
 # A Lamport clock is a counter on each node. Every event increases the counter, and every message carries the timestamp
 # of its send event. If the receiver's counter is lower than that timestamp, the receiver raises it to the timestamp
 # before it counts the receive event. The resulting timestamps satisfy the **clock condition**: if `a → b`, then `L(a) <
 # L(b)`. The converse is false. From `L(a) < L(b)`, you can conclude only that `b` did not happen before `a`.
 #
-# A vector clock has one counter for each node. In the timestamp `V(a)`, the entry for a node is the number of that
-# node's events that happened before `a`, counting `a` itself. We write `V(a) < V(b)` if no entry of `V(a)` is greater
-# than the corresponding entry of `V(b)`, and at least one is smaller. Now the implication works in both directions:
-# `V(a) < V(b)` if and only if `a → b`. If each vector is ahead of the other in some entry, the events are concurrent.
-#
 # ### A worked example
 #
 # Node n1 has a local event (`a`) and then sends a message to n2 (`b`). Meanwhile, n3 has a local event (`c`). Node n2
-# receives the message (`d`) and then has a local event (`e`). The vectors are written as `[n1 n2 n3]`.
+# receives the message (`d`) and then has a local event (`e`).
 #
-# | Event | Node | Kind | Lamport timestamp | Vector timestamp |
-# |---|---|---|---|---|
-# | `a` | n1 | Local | 1 | `[1 0 0]` |
-# | `b` | n1 | Send | 2 | `[2 0 0]` |
-# | `c` | n3 | Local | 1 | `[0 0 1]` |
-# | `d` | n2 | Receive from `b` | 3 | `[2 1 0]` |
-# | `e` | n2 | Local | 4 | `[2 2 0]` |
+# | Event | Node | Kind | Lamport timestamp |
+# |---|---|---|---|
+# | `a` | n1 | Local | 1 |
+# | `b` | n1 | Send | 2 |
+# | `c` | n3 | Local | 1 |
+# | `d` | n2 | Receive from `b` | 3 |
+# | `e` | n2 | Local | 4 |
 #
-# Both `b` and `c` have smaller Lamport timestamps than `d`, but only `b` happened before `d`. The vectors show the
-# difference. `[2 0 0]` is less than `[2 1 0]`, whereas `[0 0 1]` and `[2 1 0]` are each ahead in some entry, so `c` and
-# `d` are concurrent.
-#
-# ### From a partial order to a total order
-#
-# Happens-before is a partial order, because it leaves concurrent events unordered. To merge their logs and get the same
-# result, all nodes need the same **total order**, in which every pair of events is ordered. You can get one by sorting
-# by Lamport timestamp and breaking ties with a rule that gives the same result on every node. The order of concurrent
-# events is then arbitrary, but every cause comes before its effects.
-#
-# ### Causal broadcast
-#
-# Sorting repairs a log after the fact. A chat has to decide immediately whether it can show a post, so it distinguishes
-# two steps. A node *receives* a post when the message arrives, and it *delivers* the post when it shows it on the
-# screen. In between, the post can wait in a buffer, which is called the **hold-back queue**.
-#
-# Post `p` happened before post `q` if the author of `q` had delivered `p` before writing `q`, or if a chain of such
-# posts leads from `p` to `q`. An author delivers its own posts immediately, so each of them happens before all of that
-# author's later posts. **Causal broadcast** guarantees that no node delivers `q` before `p`. Concurrent posts may
-# appear in different orders on different screens. To implement causal broadcast, each post carries a vector that
-# describes what its author had delivered. Unlike the vector clock above, this vector counts only posts. In the opening
-# diagram, n2's answer would carry `[1 0 0]`, because n2 had delivered one post by n1. When the answer arrives, n3's own
-# counts are still `[0 0 0]`, so n3 knows that it must wait for a post by n1.
+# Both `b` and `c` have smaller Lamport timestamps than `d`, but only `b` happened before `d`.
 #
 # ### System model
 #
@@ -103,23 +75,8 @@ two_rooms()
 # %% [markdown]
 # ## The API
 #
-# Tasks 1 and 2 need only plain Python. Tasks 3 and 4 use these names:
-#
-# | Name | Description |
-# |---|---|
-# | `Stamped` | A log entry. It has the fields `event` (a name such as `"n2.5"`), `node`, `time` (the Lamport timestamp), `wall` (the node's wall-clock time in seconds) and `text`. |
-# | `Room` | The base class of your chat node. It has a screen, and it calls your `say(text)` once for each post that a user writes at this node. |
-# | `Post(author, text, vector)` | An immutable message with two strings and a dict that maps each node's name to an `int`. |
-# | `start(self)` | Runs when the node starts. Initialize your attributes here. |
-# | `@on(Post)` | Declares the handler that is called for every `Post` that arrives. |
-# | `self.id`, `self.peers` | This node's name, and a tuple of the other nodes' names. |
-# | `self.broadcast(message)` | Sends a message to every *other* node when your method returns. |
-# | `self.deliver(author, text)` | Appends a post to this node's screen. |
-# | `check("lab05", ...)` | Shows which steps of a task work, runs the graded checks, and explains any failure. |
-#
-# In Task 4, you may also define your own messages by subclassing `ds101.Message`. The checks look only at the screens.
-# They end 0.1 seconds after the last delayed message has arrived, so do not hold posts back for longer than that in
-# order to batch them.
+# Tasks 1 and 2 need only plain Python, and Tasks 3 and 4 introduce the names that they use. `check("lab05", ...)` shows
+# which steps of a task work, and runs the graded checks.
 #
 # The checks use model checking, simulation with unreliable links, and real processes. If a property fails, you get a
 # short counterexample. In it, `n1.2` is the second event on n1, and names such as `c1` and `ada` are clients. The
@@ -209,6 +166,26 @@ check("lab05", LamportClock, seed=seed, size=size)
 
 # %% [markdown]
 # ## Task 2 · Implement a vector clock
+#
+# A vector clock has one counter for each node. In the timestamp `V(a)`, the entry for a node is the number of that
+# node's events that happened before `a`, counting `a` itself. We write `V(a) < V(b)` if no entry of `V(a)` is greater
+# than the corresponding entry of `V(b)`, and at least one is smaller. The clock condition now holds both ways:
+# `V(a) < V(b)` if and only if `a → b`. If each vector is ahead of the other in some entry, the events are concurrent.
+#
+# Here is the worked example again, with its vectors written as `[n1 n2 n3]`:
+#
+# | Event | Node | Kind | Lamport timestamp | Vector timestamp |
+# |---|---|---|---|---|
+# | `a` | n1 | Local | 1 | `[1 0 0]` |
+# | `b` | n1 | Send | 2 | `[2 0 0]` |
+# | `c` | n3 | Local | 1 | `[0 0 1]` |
+# | `d` | n2 | Receive from `b` | 3 | `[2 1 0]` |
+# | `e` | n2 | Local | 4 | `[2 2 0]` |
+#
+# Unlike the Lamport timestamps, the vectors show that `b` happened before `d` and that `c` did not. `[2 0 0]` is less
+# than `[2 1 0]`, whereas `[0 0 1]` and `[2 1 0]` are each ahead in some entry, so `c` and `d` are concurrent.
+#
+# ### What to write
 #
 # Write `VectorClock`, which has the same three methods, and the function `relation`, which compares two vector
 # timestamps. A vector is a dict with an `int` for every node, including the nodes whose count is zero:
@@ -310,8 +287,19 @@ check("lab05", VectorClock, relation, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · Sort events into a total order
 #
+# Happens-before is a partial order, because it leaves concurrent events unordered. To merge their logs and get the same
+# result, all nodes need the same **total order**, in which every pair of events is ordered. You can get one by sorting
+# by Lamport timestamp and breaking ties with a rule that gives the same result on every node. The order of concurrent
+# events is then arbitrary, but every cause comes before its effects.
+#
+# ### What to write
+#
 # Each test node keeps a log of its own events and of the events that it has learned about from messages. The entries
 # already have correct Lamport timestamps, but each node learns about them in a different order.
+#
+# | Name | Description |
+# |---|---|
+# | `Stamped` | A log entry. It has the fields `event` (a name such as `"n2.5"`), `node`, `time` (the Lamport timestamp), `wall` (the node's wall-clock time in seconds) and `text`. |
 #
 # Write `total_order`, which returns a list of the same entries, sorted so that every cause comes before its effects.
 # Any two nodes must agree on the order of the events that they both know.
@@ -358,6 +346,40 @@ check("lab05", total_order, seed=seed, size=size)
 # %% [markdown]
 # ## Task 4 · Implement causal broadcast
 #
+# Sorting repairs a log after the fact. A chat has to decide immediately whether it can show a post, so it distinguishes
+# two steps. A node *receives* a post when the message arrives, and it *delivers* the post when it shows it on the
+# screen. In between, the post can wait in a buffer, which is called the **hold-back queue**.
+#
+# Post `p` happened before post `q` if the author of `q` had delivered `p` before writing `q`, or if a chain of such
+# posts leads from `p` to `q`. An author delivers its own posts immediately, so each of them happens before all of that
+# author's later posts. **Causal broadcast** guarantees that no node delivers `q` before `p`. Concurrent posts may
+# appear in different orders on different screens. To implement causal broadcast, each post carries a vector that
+# describes what its author had delivered. Unlike Task 2's vector clock, this vector counts only posts. In the opening
+# diagram, n2's answer would carry `[1 0 0]`, because n2 had delivered one post by n1. When the answer arrives, n3's own
+# counts are still `[0 0 0]`, so n3 knows that it must wait for a post by n1.
+#
+# | Name | Description |
+# |---|---|
+# | `Room` | The base class of your chat node. It has a screen, and it calls your `say(text)` once for each post that a user writes at this node. |
+# | `Post(author, text, vector)` | An immutable message with two strings and a dict that maps each node's name to an `int`. |
+# | `self.deliver(author, text)` | Appends a post to this node's screen. |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
+# | `start(self)` | Runs when the node starts. Initialize your attributes here. |
+# | `@on(Post)` | Declares the handler that is called for every `Post` that arrives. |
+# | `self.id`, `self.peers` | This node's name, and a tuple of the other nodes' names. |
+# | `self.broadcast(message)` | Sends a message to every *other* node when your method returns. |
+# </details>
+#
+# You may also define your own messages by subclassing `ds101.Message`. The checks look only at the screens.
+# They end 0.1 seconds after the last delayed message has arrived, so do not hold posts back for longer than that in
+# order to batch them.
+#
+# ### What to write
+#
 # Write `CausalBroadcast`, a chat node that delivers every post exactly once, and only after all the posts that happened
 # before it. The network may delay, duplicate and reorder messages. Two different posts can have the same author and
 # text.
@@ -369,8 +391,7 @@ check("lab05", total_order, seed=seed, size=size)
 # Your node must have these four properties:
 #
 # - *Immediate self-delivery.* A node delivers its own post before `say` returns.
-# - *Integrity.* No node delivers a post twice or delivers a post that was never written. Note that two different posts
-#   can have the same author and text.
+# - *Integrity.* No node delivers a post twice or delivers a post that was never written.
 # - *Causal delivery.* A node delivers a post only after it has delivered every post that happened before it.
 # - *Eventual delivery.* Once all messages have arrived, every node has delivered every post.
 #

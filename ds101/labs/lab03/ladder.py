@@ -18,7 +18,7 @@ from ds101.model.node import on
 from ds101.text import join_names
 from ds101.units import Seconds
 
-PERIOD, TIMEOUT, HELPERS = 1.0, 3.0, 2  # The times are those of the primer's worked example.
+PERIOD, TIMEOUT, HELPERS = 1.0, 3.0, 2  # The times are those of Task 2's worked example.
 SLACK = PERIOD / 20  # The graded checks allow a timer to be off by this much.
 PEERS = ("n2", "n3", "n4")
 MANY_PEERS = tuple(f"n{number}" for number in range(2, 10))

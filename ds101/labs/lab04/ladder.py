@@ -610,8 +610,7 @@ def hashes_keys(example: Example) -> None:
 def moves_few_keys(example: Example) -> None:
     """Move only the keys of a backend that dies.
 
-    Use rendezvous hashing or a hash ring from the primer, so that the choice does not depend on how many backends are
-    healthy.
+    Use rendezvous hashing or a hash ring, so that the choice does not depend on how many backends are healthy.
     """
     owners = _spread_keys(example)
     _await_death(example, "n3")
