@@ -38,23 +38,7 @@ late_text()
 # that needs more time sends a **lease renewal** before the limit. If the holder crashes, the renewals stop, the lease
 # expires, and the service grants the lock to the next node in line.
 #
-# ### When does a lease expire?
-#
-# The service and the holder each measure the lease on their own clock. The clocks may show different times, which does
-# no harm as long as we never compare a reading of one with a reading of the other. They may also run at slightly
-# different rates, which is called **clock drift**. We assume that no clock runs more than `DRIFT` times as fast as any
-# other.
-#
-# Mutual exclusion requires the holder to stop using the lock before the service gives it to another node. Two rules
-# guarantee this:
-#
-# 1. The service measures the lease from the moment when it *grants* the request, which cannot be before the request
-#    arrives. The holder measures it from the moment when it *sent* that same request. However long the messages take,
-#    the holder starts counting first.
-# 2. The service waits for `LEASE` seconds on its clock, and the holder stops after `LEASE / DRIFT` seconds on its own.
-#    Even if the service has the fastest possible clock, it does not finish counting before the holder does.
-#
-# ### Why clocks are not enough
+# ### Why a lease is not enough
 #
 # A holder can check its clock, find that the lease is valid, and then be suspended for several seconds by a garbage
 # collection or a virtual machine migration. Such a **process pause** can occur between any two instructions. The
@@ -65,33 +49,6 @@ late_text()
 # service issues a fencing token, a number that is higher than all earlier tokens. The holder includes its token in
 # every write, and the store refuses any write whose token is lower than one that it has already accepted. In Google's
 # Chubby lock service, a *sequencer* serves the same purpose (Burrows 2006).
-#
-# ### A worked example
-#
-# Let `LEASE` be 10 seconds and `DRIFT` be 1.25, so a holder trusts a lease until 8 seconds after it sent the request.
-# Nodes send a request every 5 seconds, and each message takes 1 second. To keep the numbers simple, all clocks happen
-# to agree.
-#
-# | Time | Event | n1 may write until | The service reserves the lock for n1 until |
-# |---|---|---|---|
-# | 0 | n1 requests the lock. | | |
-# | 1 | The request arrives, and the service grants the lock with token 7. | | 11 |
-# | 2 | The grant reaches n1. | 8 | 11 |
-# | 3 | A network partition isolates n1, so its renewals will be lost. | 8 | 11 |
-# | 6 | n2 requests the lock and has to wait. | 8 | 11 |
-# | 8 | n1 starts refusing its clients' writes. | | 11 |
-# | 11 | The lease expires, and the service grants the lock to n2 with token 8. | | |
-# | 12 | The grant reaches n2. It answers the request sent at 6, so n2 may write until 14 unless it renews. | | |
-
-# %%
-from ds101.labs.lab06.pictures import lease_timeline
-
-lease_timeline()
-
-# %% [markdown]
-# Each holder's solid bar lies inside the period for which the service has reserved the lock for it. (The picture omits
-# n2's renewals, which would extend both of its bars.) In the shaded interval, from 8 to 12 seconds, no node may write.
-# A lease gives up some availability to ensure that two holders never overlap.
 #
 # ### System model
 #
@@ -104,41 +61,26 @@ lease_timeline()
 #   much later, even after a restart. A client's request to a holder arrives at most once.
 # - Clocks may show different times, from 0 upward, but they never jump, and no clock runs more than `DRIFT` times as
 #   fast as another.
-# - All nodes have the same settings. `LEASE` is between 0.2 and 8 seconds, and `DRIFT` is between 1 and 2. `RENEWAL` is
-#   at least 0.05 seconds and at most a third of `LEASE / DRIFT`.
+# - All nodes have the same settings. `LEASE`, the length of a lease, is between 0.2 and 8 seconds, and `DRIFT` is
+#   between 1 and 2. `RENEWAL`, the interval between two requests for the lock, is at least 0.05 seconds and at most a
+#   third of `LEASE / DRIFT`.
 # - There are no Byzantine faults.
 
 # %% [markdown]
 # ## The API
 #
-# Your three classes extend `Server`, which provides the following:
+# Your three classes extend `Server`. Each task introduces the messages and timers that it needs.
+#
+# <details><summary>What every node can do</summary>
 #
 # | Name | Description |
 # |---|---|
-# | `self.LEASE`, `self.RENEWAL` | The length of a lease and the interval between two requests for the lock, in seconds. |
-# | `self.DRIFT` | The maximum ratio between the rates of two clocks. The checks vary all three settings, so do not hard-code them. |
 # | `start(self)` | Your method that runs when the node starts, and again after each crash. |
 # | `@on(Message)`, `@on(Timer)` | Mark a method as a handler: `handler(self, message, sender)` or `handler(self, timer)`. |
-# | `self.now()` | Read this node's clock, in seconds. The clock keeps running while the node is down. |
 # | `self.send(to, message)` | Send a message to a node or a client. It leaves when the handler returns. |
 # | `self.set_timer(timer, after=seconds)` | Set a timer, replacing an equal timer that is already set. |
 # | `self.cancel_timer(timer)` | Cancel a timer. |
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. |
-#
-# The nodes use these messages and timers. `LOCK` and `STORE` are the addresses of the lock service (n8) and the store
-# (n9).
-#
-# | Name | Direction | Meaning |
-# |---|---|---|
-# | `Acquire(asked_at)` | holder → service | Acquire or renew the lock. `asked_at` is the time on the holder's clock. |
-# | `Granted(token, asked_at)` | service → holder | The lease is granted. `asked_at` is copied from the request. |
-# | `Release(token)` | holder → service | End the turn that has this token. |
-# | `Save(text)` | client → holder | Write this text to the store. The reply is `Written` or `Refused`. |
-# | `Write(text, token, client)` | holder → store | Write this text on behalf of `client`. |
-# | `Written(client)`, `Refused(client)` | store → holder → client | The write was accepted, or it was refused. |
-# | `Read()`, `Text(text)` | client → store, and back | Read the latest text, which is `""` before the first write. |
-# | `LeaseOver()` | the service's timer | The current lease has expired. |
-# | `RenewalDue()` | a holder's timer | It is time to send the next `Acquire`. |
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
@@ -146,9 +88,11 @@ lease_timeline()
 # You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
 # that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop
 # the fields that you added.
+# </details>
 #
 # After each task, `check("lab06", ...)` shows which steps work, runs the graded checks, and shows a counterexample if a
-# property fails. **When you change a class, rerun the cells below it.**
+# property fails. After you change your code, rerun the cells below it before an experiment, or if your editor is not
+# JupyterLab.
 
 # %%
 from ds101 import Cluster, on
@@ -175,6 +119,12 @@ from ds101.labs.lab06 import (
 #
 # Write the `Store`, which holds a single string and refuses writes with a stale fencing token, even after a crash. It
 # knows nothing about leases or clocks and only compares tokens.
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Write(text, token, client)` | holder → store | Write this text on behalf of `client`. |
+# | `Written(client)`, `Refused(client)` | store → holder → client | The write was accepted, or it was refused. |
+# | `Read()`, `Text(text)` | client → store, and back | Read the latest text, which is `""` before the first write. |
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
@@ -250,12 +200,74 @@ check("lab06", Store, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · The lock service
 #
+# The store relies on the tokens that the lock service issues. The service must also decide when a turn is over.
+#
+# ### When does a lease expire?
+#
+# The service and the holder each measure the lease on their own clock. The clocks may show different times, which does
+# no harm as long as we never compare a reading of one with a reading of the other. They may also run at slightly
+# different rates, which is called **clock drift**. We assume that no clock runs more than `DRIFT` times as fast as any
+# other.
+#
+# Mutual exclusion requires the holder to stop using the lock before the service gives it to another node. Two rules
+# guarantee this:
+#
+# 1. The service measures the lease from the moment when it *grants* the request, which cannot be before the request
+#    arrives. The holder measures it from the moment when it *sent* that same request. However long the messages take,
+#    the holder starts counting first.
+# 2. The service waits for `LEASE` seconds on its clock, and the holder stops after `LEASE / DRIFT` seconds on its own.
+#    Even if the service has the fastest possible clock, it does not finish counting before the holder does.
+#
+# ### A worked example
+#
+# Let `LEASE` be 10 seconds and `DRIFT` be 1.25, so a holder trusts a lease until 8 seconds after it sent the request.
+# Nodes send a request every 5 seconds, and each message takes 1 second. To keep the numbers simple, all clocks happen
+# to agree.
+#
+# | Time | Event | n1 may write until | The service reserves the lock for n1 until |
+# |---|---|---|---|
+# | 0 | n1 requests the lock. | | |
+# | 1 | The request arrives, and the service grants the lock with token 7. | | 11 |
+# | 2 | The grant reaches n1. | 8 | 11 |
+# | 3 | A network partition isolates n1, so its renewals will be lost. | 8 | 11 |
+# | 6 | n2 requests the lock and has to wait. | 8 | 11 |
+# | 8 | n1 starts refusing its clients' writes. | | 11 |
+# | 11 | The lease expires, and the service grants the lock to n2 with token 8. | | |
+# | 12 | The grant reaches n2. It answers the request sent at 6, so n2 may write until 14 unless it renews. | | |
+
+# %%
+from ds101.labs.lab06.pictures import lease_timeline
+
+lease_timeline()
+
+# %% [markdown]
+# Each holder's solid bar lies inside the period for which the service has reserved the lock for it. (The picture omits
+# n2's renewals, which would extend both of its bars.) In the shaded interval, from 8 to 12 seconds, no node may write.
+# A lease gives up some availability to ensure that two holders never overlap.
+#
+# ### The API for this task
+#
+# | Name | Description |
+# |---|---|
+# | `self.LEASE`, `self.RENEWAL` | The length of a lease and the interval between two requests for the lock, in seconds. |
+# | `self.DRIFT` | The maximum ratio between the rates of two clocks. The checks vary all three settings, so do not hard-code them. |
+# | `self.now()` | Read this node's clock, in seconds. The clock keeps running while the node is down. |
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Acquire(asked_at)` | holder → service | Acquire or renew the lock. `asked_at` is the time on the holder's clock. |
+# | `Granted(token, asked_at)` | service → holder | The lease is granted. `asked_at` is copied from the request. |
+# | `Release(token)` | holder → service | End the turn that has this token. |
+# | `LeaseOver()` | the service's timer | The current lease has expired. |
+#
+# ### What to write
+#
 # Write the `LockService`, which leases the lock to one node at a time and gives each turn a higher token. A node that
 # wants the lock sends `Acquire` every `RENEWAL` seconds, both while it waits and while it holds the lock, so a lost
 # request is soon repeated. The service replies only when it grants the lock, and each `Granted` carries the `asked_at`
 # of that node's latest request. The starter code and the reports call these nodes the service's clients.
 #
-# <!-- steps of LockService -->
+# <!-- steps of LockService, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -376,7 +388,15 @@ check("lab06", LockService, seed=seed, size=size)
 # refuses their requests at once. It always wants the lock and never sends `Release`. The graded checks also run it with
 # your own store and lock service, so **finish Tasks 1 and 2 first**.
 #
-# <!-- steps of Holder -->
+# The holder follows the two rules for expiry from Task 2. `LOCK` and `STORE` are the addresses of the lock service (n8)
+# and the store (n9). You need one more message and one more timer:
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Save(text)` | client → holder | Write this text to the store. The reply is `Written` or `Refused`. |
+# | `RenewalDue()` | a holder's timer | It is time to send the next `Acquire`. |
+#
+# <!-- steps of Holder, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -464,8 +484,8 @@ check("lab06", Store, LockService, Holder, only="Holder", seed=seed, size=size)
 # %% [markdown]
 # <details><summary>Hint 1</summary>
 #
-# In the worked example, n1 starts refusing writes at 8 seconds. What does it need to know to compute that time, and
-# which message provides it?
+# In Task 2's worked example, n1 starts refusing writes at 8 seconds. What does it need to know to compute that time,
+# and which message provides it?
 # </details>
 # <details><summary>Hint 2</summary>
 #

@@ -71,26 +71,6 @@ from ds101.labs.lab07.pictures import data_flow
 data_flow()
 
 # %% [markdown]
-# ### Tolerating failures
-#
-# A worker writes its output one pair at a time, and it can crash after any of them. Each attempt at a task therefore
-# writes to temporary files whose names no other attempt uses. When the files are complete, the worker gives them their
-# final names with an **atomic rename**, which takes effect in a single step. A reader then finds either a complete file
-# or no file at all.
-#
-# A worker that does not respond may have crashed, or it may be slow or cut off from the coordinator. The coordinator
-# cannot tell which, and it does not need to. It simply assigns the task to another worker too. Because `map` and
-# `reduce` are deterministic, executing a task is idempotent: if both workers finish, the second file replaces the first
-# and has identical contents.
-#
-# The same idea deals with stragglers. A phase is not over until its last task is done, so one slow machine can delay
-# the entire job. The coordinator avoids this by giving idle workers copies of the tasks that are still in progress, and
-# using whichever copy finishes first. These copies are called backup tasks. In the paper, sorting about a terabyte of
-# data took 44% longer without them.
-#
-# Google's implementation keeps intermediate files on the workers' local disks, so it must also repeat the *completed*
-# map tasks of a failed worker. In this lab, all files are on the file server, and a completed task stays completed.
-#
 # ### System model
 #
 # - There is one coordinator, one or more workers, and a file server that never fails.
@@ -104,58 +84,33 @@ data_flow()
 #   since. In that case, the reply is either lost or delivered to the restarted worker.
 # - `map` and `reduce` are deterministic, and there are no Byzantine faults.
 #
-# The checks use 1 to 12 workers, 1 to 13 splits and partitions, and task timeouts from 0.03 to 5 seconds. A split has
-# up to a few hundred pairs and may be empty. Keys and values may be repeated, and they may be empty strings.
+# The task timeout is how long the coordinator waits for a worker before it assigns a task again. The checks use 1 to 12
+# workers, 1 to 13 splits and partitions, and task timeouts from 0.03 to 5 seconds. A split has up to a few hundred
+# pairs and may be empty. Keys and values may be repeated, and they may be empty strings.
 
 # %% [markdown]
 # ## The API
 #
-# Your two classes extend `Member`, which provides the following. The checks vary the job, the input and all settings,
-# so do not hard-code them.
+# Each task introduces the messages and methods that it needs. The checks vary the job, the input and all settings, so
+# do not hard-code them.
+#
+# <details><summary>What every node can do</summary>
 #
 # | Name | Description |
 # |---|---|
 # | `start(self)` | Your method that runs when the node starts, and again after each crash. |
 # | `@on(Message)`, `@on(Timer)` | Mark a method as a handler: `handler(self, message, sender)` or `handler(self, timer)`. |
-# | `self.id`, `self.workers` | This node's name, and the names of all workers (n2, n3 and so on). |
-# | `self.JOB.map(key, value)`, `self.JOB.reduce(key, values)` | The job's two functions. Keys and values are strings. |
-# | `self.PARTS` | The number of partitions, which is also the number of reduce tasks. |
-# | `self.TASK_TIMEOUT` | The task timeout in seconds. A healthy worker completes a task in less than half of this time. |
-# | `self.tasks("map")`, `self.tasks("reduce")` | Return a list of all tasks of that kind. |
-# | `self.inputs(task)`, `self.outputs(task)` | Return the names of the files that a task reads or must produce. A map task has one output per partition, in order, and a reduce task has a single output. |
 # | `self.send(to, message)` | Send a message. It leaves when the handler returns. |
-# | `self.set_timer(Overdue(name), after=seconds)` | Set a timer, replacing any timer with the same `name`. |
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. |
-#
-# The nodes exchange these messages. `COORDINATOR` (n1) and `FILES` are the addresses of the coordinator and the file
-# server. The file server copies the `task` field of a request into its reply, so a worker does not have to remember
-# what it requested.
-#
-# | Name | Direction | Meaning |
-# |---|---|---|
-# | `Task(kind, number)` | coordinator → worker | Execute this task. `kind` is `"map"` or `"reduce"`. |
-# | `Done(task)` | worker → coordinator | The task's output files are in place. |
-# | `Wait()`, `Finished()` | client → coordinator, and back | Wait for the job. The reply means that the job is complete. |
-# | `Read(files, task)`, `Contents(pairs, task)` | worker → file server, and back | Read the pairs of these files, in order. A missing file counts as empty. |
-# | `Append(file, key, value)` | worker → file server | Append a pair to a file, creating it if necessary. There is no reply. |
-# | `Rename({old: new, ...}, task)`, `Renamed(task)` | worker → file server, and back | Rename all of these files atomically, replacing any existing files. If nothing was written to `old`, then `new` is an empty file. |
-#
-# There are also three functions:
-#
-# | Name | Description |
-# |---|---|
-# | `group(pairs)` | Return a dict that maps each key to the list of its values, in their original order. |
-# | `deploy(Coordinator, [Worker, ...])` | Return the nodes for a `Cluster`, including the file server. |
-# | `check("lab07", ...)` | Show which steps of a task work, run the graded checks, and show a counterexample if a property fails. |
-#
-# You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
-# that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop
-# the fields that you added. In particular, the test coordinator does not answer requests for work, and the test workers
-# send no heartbeats.
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
-# **When you change a function or a class, rerun the cells below it.**
+#
+# </details>
+#
+# After each task, `check("lab07", ...)` shows which steps work, runs the graded checks, and shows a counterexample if a
+# property fails. After you change your code, rerun the cells below it before an experiment, or if your editor is not
+# JupyterLab.
 
 # %%
 from ds101 import on
@@ -232,12 +187,53 @@ check("lab07", part_of, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · The worker
 #
+# A worker writes its output one pair at a time, and it can crash after any of them. Each attempt at a task therefore
+# writes to temporary files whose names no other attempt uses. When the files are complete, the worker gives them their
+# final names with an **atomic rename**, which takes effect in a single step. A reader then finds either a complete file
+# or no file at all.
+#
+# A worker that does not respond may have crashed, or it may be slow or cut off from the coordinator. The coordinator
+# cannot tell which, and it does not need to. It simply assigns the task to another worker too. Because `map` and
+# `reduce` are deterministic, executing a task is idempotent: if both workers finish, the second file replaces the first
+# and has identical contents.
+#
+# ### The API for this task
+#
+# Your worker extends `Member`, and can use the following:
+#
+# | Name | Description |
+# |---|---|
+# | `self.id`, `self.workers` | This node's name, and the names of all workers (n2, n3 and so on). |
+# | `self.JOB.map(key, value)`, `self.JOB.reduce(key, values)` | The job's two functions. Keys and values are strings. |
+# | `self.PARTS` | The number of partitions, which is also the number of reduce tasks. |
+# | `self.inputs(task)`, `self.outputs(task)` | Return the names of the files that a task reads or must produce. A map task has one output per partition, in order, and a reduce task has a single output. |
+# | `group(pairs)` | Return a dict that maps each key to the list of its values, in their original order. |
+#
+# The nodes exchange these messages. `COORDINATOR` (n1) and `FILES` are the addresses of the coordinator and the file
+# server. The file server copies the `task` field of a request into its reply, so a worker does not have to remember
+# what it requested.
+#
+# | Name | Direction | Meaning |
+# |---|---|---|
+# | `Task(kind, number)` | coordinator → worker | Execute this task. `kind` is `"map"` or `"reduce"`. |
+# | `Done(task)` | worker → coordinator | The task's output files are in place. |
+# | `Read(files, task)`, `Contents(pairs, task)` | worker → file server, and back | Read the pairs of these files, in order. A missing file counts as empty. |
+# | `Append(file, key, value)` | worker → file server | Append a pair to a file, creating it if necessary. There is no reply. |
+# | `Rename({old: new, ...}, task)`, `Renamed(task)` | worker → file server, and back | Rename all of these files atomically, replacing any existing files. If nothing was written to `old`, then `new` is an empty file. |
+#
+# You may also define your own messages by subclassing `ds101.Message`. The course's nodes and clients ignore the types
+# that you define, and they never answer them. If you subclass a given message, they treat it as that message and drop
+# the fields that you added. In particular, the test coordinator does not answer requests for work, and the test workers
+# send no heartbeats.
+#
+# ### What to write
+#
 # Write the `Worker`, which executes each task that it receives. It reads the task's input, writes the results to
 # temporary files, renames them, and reports the task as done. It must keep the order of each key's values, including
 # duplicates. A worker can crash while it writes, and it may receive the same task more than once, even while it is
 # still busy.
 #
-# <!-- steps of Worker -->
+# <!-- steps of Worker, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -337,12 +333,33 @@ check("lab07", Worker, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · The coordinator
 #
+# Assigning a task again deals with crashed workers, and also with unusually slow ones, called stragglers. A phase is
+# not over until its last task is done, so one slow machine can delay the entire job. The coordinator avoids this by
+# giving idle workers copies of the tasks that are still in progress, and using whichever copy finishes first. These
+# copies are called backup tasks. In the paper, sorting about a terabyte of data took 44% longer without them.
+#
+# Google's implementation keeps intermediate files on the workers' local disks, so it must also repeat the *completed*
+# map tasks of a failed worker. In this lab, all files are on the file server, and a completed task stays completed.
+#
+# ### The API for this task
+#
+# Your coordinator also extends `Member`, and needs these names in addition to those of Task 2:
+#
+# | Name | Description |
+# |---|---|
+# | `self.TASK_TIMEOUT` | The task timeout in seconds. A healthy worker completes a task in less than half of this time. |
+# | `self.tasks("map")`, `self.tasks("reduce")` | Return a list of all tasks of that kind. |
+# | `self.set_timer(Overdue(name), after=seconds)` | Set a timer, replacing any timer with the same `name`. |
+# | `Wait()`, `Finished()` | A client's request to wait for the job, and the coordinator's reply, which means that the job is complete. |
+#
+# ### What to write
+#
 # Write the `Coordinator`, which assigns all map tasks, then all reduce tasks, and then sends `Finished` to every client
 # that has sent `Wait`. It must keep the workers busy, and finish the job as long as one of them keeps working. It
 # starts the job as soon as it starts, and after a crash it may run the whole job again. The graded checks also run it
 # with your own workers, so **finish Task 2 first**.
 #
-# <!-- steps of Coordinator -->
+# <!-- steps of Coordinator, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -470,6 +487,8 @@ check("lab07", Worker, Coordinator, only="Coordinator", seed=seed, size=size)
 # In this experiment, your nodes are real processes and the files are real files in a temporary folder. There are three
 # workers, and `DEAD` of them are killed while writing a file. They never restart. To schedule these crashes before any
 # work begins, the first cell makes your coordinator start the job only when a client sends `Wait`.
+#
+# `deploy(Coordinator, [Worker, ...])` returns the nodes for a `Cluster`, including the file server.
 #
 # **Predict.** With `DEAD = 2`, does the job finish? What do the killed workers leave on disk, and which task reads it?
 # What happens with `DEAD = 3`? Run the three cells with both values.

@@ -39,119 +39,50 @@ paid_twice()
 # leaves, the controller rebalances the shards, moving as few as it can. The servers poll the controller for the latest
 # configuration.
 #
-# ### Shard migration
-#
-# A configuration says where a shard *should* be. Getting it there is called **shard migration**. When a server learns
-# that one of its shards has been reassigned, it stops serving the shard and sends it to the new owner, retrying until
-# it receives an acknowledgment. At any moment, at most one server may serve the shard. A shard can move away and later
-# return, so it carries a *version* that counts its migrations and lets a server recognize messages from an earlier one.
-# All of the shard's state must move with it, including its deduplication table, which records each client's latest
-# request and the reply.
-#
-# ### Transactions across shards
-#
-# A transfer can involve accounts on several servers, any of which may crash halfway through. Two-phase locking keeps
-# other requests from seeing a partial transfer, and acquiring the locks in ascending order of shard number prevents
-# deadlock. Two-phase commit makes the transfer atomic.
-#
-# We suggest a variant called **linear two-phase commit**, which needs no separate coordinator. The request travels
-# along the chain of its shards. The server of each shard durably locks that shard and forwards the request and the
-# balances so far in a `Lock` message, which amounts to a yes vote. The server of the last shard knows all the balances,
-# so it acts as the coordinator: it commits unless a balance would become negative, and stores this decision. The
-# decision then travels back along the chain in `Decided` messages, and each server applies its part and releases its
-# lock.
-#
-# ### A worked example
-#
-# Account *a* is in shard 1 on `n1`, and account *b* is in shard 4 on `n2`. Each holds 100 euros. A client transfers 30
-# from *a* to *b*.
-#
-# | Step | Shard 1, on `n1` | Shard 4, on `n2` |
-# |---|---|---|
-# | `n1` receives the `Update` and locks shard 1. | *a* = 100, locked | *b* = 100 |
-# | `n1` sends `Lock` with the request and the balance of *a*. `n2` locks shard 4. | *a* = 100, locked | *b* = 100, locked |
-# | Shard 4 is the last one, so `n2` decides to commit, applies its part and unlocks. | *a* = 100, locked | *b* = 130 |
-# | The `Decided` message from `n2` is lost. `n1` resends `Lock`, and `n2` repeats its stored decision. | *a* = 100, locked | *b* = 130 |
-# | `n1` applies its part, unlocks, and replies to the client. | *a* = 70 | *b* = 130 |
-#
-# For a while, the stored balances add up to 230. No client can observe this, because a read of *a* has to wait for the
-# lock.
-#
 # ## System model
 #
 # - There is one controller and a changing set of servers. In a production system, each of them would be a replicated
 #   group. Here each is a single node with durable storage, so you do not need to implement replication or consensus.
 # - Nodes follow the crash-recovery model. A node can pause or crash at any point, even between two assignments to
 #   `self.storage` in one handler. It then loses its attributes and timers, but never its storage.
-# - A crashed node eventually restarts, however long that takes, with one exception: in task 3, a server may be
-#   **retired**, which means that it stays down forever. This happens only after it has owned no shard for 20
-#   `RETRY_INTERVAL`s without faults, so that it has had time to hand over its shards and every server has had time to
-#   learn the configuration. It is never assigned a shard again, and no older configuration that names it arrives
-#   afterward. The server that initially has all the shards may be retired too.
+# - A crashed node eventually restarts, however long that takes. The only exception is in task 3, where a server that
+#   has handed over all of its shards may stay down forever.
+# - A client has one request at a time, which it may retry at any server or give up on. Task 2 has the details.
 # - The network can lose, duplicate, reorder and delay messages, and it can be partitioned for any length of time. An
 #   old message can arrive after a restart, or after its shard has moved several times. Without faults, a message
-#   takes a small fraction of a `RETRY_INTERVAL`. There are no Byzantine faults.
-# - A client numbers its requests from 1. It retries a request, at any server, until it receives `Balances` or
-#   `Refused`, and only then sends the next one. It may repeat its latest request even after the reply, and it may give
-#   up in the middle of a request and never return. A delayed duplicate of an earlier request must not be executed
-#   again, but it does not matter whether or how you reply to it.
-# - An `Update` names at least one account. The checks never send one with empty `amounts`, so you may handle that case
-#   in any way or not at all. An account's name can be any string.
+#   takes a small fraction of `RETRY_INTERVAL`, the time between retries. There are no Byzantine faults.
 # - Safety properties must hold at all times. The deadlines for liveness count from the last fault, delayed message or
 #   configuration change.
 
 # %% [markdown]
 # ## The API
 #
-# Your classes inherit from `Member`, which provides the following:
+# Your classes inherit from `Member`. Each task introduces the messages and settings that it needs.
+#
+# <details><summary>What every node can do</summary>
 #
 # | Name | Description |
 # |---|---|
 # | `start(self)` | Your method that runs when the node starts, and again after each crash. |
 # | `@on(Message)`, `@on(Timer)` | Mark a method as a handler: `handler(self, message, sender)` or `handler(self, timer)`. |
-# | `self.SHARDS` | The number of shards. They are numbered from 0. |
-# | `self.RETRY_INTERVAL` | The time between retries, in seconds. |
-# | `self.OPENING_BALANCE` | The initial balance of every account. |
-# | `self.shard_of(account)` | The shard that an account belongs to. Outside a class, use `Bank.shard_of(account)`. |
 # | `self.id`, `self.peers` | This node's address, and the addresses of all other nodes, including the controller. |
 # | `self.send(to, message)` | Send a message to a client or a node, which may be this one. It leaves when the handler returns. |
-# | `self.set_timer(timer, after=seconds)` | Call the timer's handler once, after a delay. The lab provides the timer `RetryDue()`. |
+# | `self.set_timer(timer, after=seconds)` | Call the timer's handler once, after a delay. |
 # | `self.storage` | A dictionary with string keys that survives crashes. Each assignment is atomic, and is durable when it returns. Stored values cannot be modified in place, so assign a modified copy. |
-#
-# The checks vary the three settings in capitals, so do not hard-code their values. They use 2 to 4 servers with 1 to 12
-# shards (in task 1, up to 14 servers and 40 shards), retry intervals from 5 to 150 ms, and opening balances from 0 to
-# 250. Runs must be replayable, so do not use the modules `random`, `uuid` or `time` in a node, and do not modify global
-# variables. These are the messages:
-#
-# | Message | Description |
-# |---|---|
-# | `Join(server)`, `Leave(server)` | An operator asks the controller to add or remove a server. |
-# | `GetConfiguration()` | A request for the controller's latest configuration. |
-# | `Configuration(number, owners)` | The reply to all three requests. Shard `i` is assigned to `owners[i]`. |
-# | `Update(client, number, amounts)` | Add the amounts to the accounts, as in `{"a": -30, "b": 30}`, either to all of them or to none. An amount of 0 reads an account. A retry has the same `client` and `number`, but comes from a new address, so reply to the sender and not to `client`. |
-# | `Balances(balances)` | The update was executed, and these are the new balances of its accounts. |
-# | `Refused()` | A balance would have become negative, so nothing was changed. |
-# | `NotMine()` | The client should try another server. |
-# | `InstallShard(shard, version, content)` | Hand over a shard. `version` counts its migrations. You choose the format of `content`, using strings, numbers, `None`, lists, and dicts with string keys (but no tuples). |
-# | `ShardInstalled(shard, version)` | The acknowledgment of `InstallShard`. |
-# | `Lock(request, found)` | Task 3: the accounts in `found` are locked for this `Update` and have the given balances. The receiver should lock the next shard. |
-# | `Decided(request, shard, balances)` | Task 3: the `Update` has been decided and applied in `shard`. `balances` holds the new balances, or `None` if it was refused. |
-#
-# You may also define your own messages by subclassing `ds101.Message`, but the clients and the check's controller
-# ignore them. A client treats the first of the given messages that it receives as its reply. Finally, there are two
-# addresses and two functions:
-#
-# | Name | Description |
-# |---|---|
-# | `CONTROLLER` | The address of the controller. |
-# | `FIRST` | The address of the server that initially has all the shards. |
-# | `ask(world, request)` | Send an `Update` to one server after another, until one returns `Balances` or `Refused`. |
-# | `check("lab08", ...)` | Show which steps of a task work, run the graded checks, and explain any failure. |
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
-# **After you change a class, rerun the cells below it too.**
+# Runs must be replayable, so do not use the modules `random`, `uuid` or `time` in a node, and do not modify global
+# variables.
+#
+# You may also define your own messages by subclassing `ds101.Message`, but the clients and the check's controller
+# ignore them. A client treats the first of the given messages that it receives as its reply.
+#
+# </details>
+#
+# After each task, `check("lab08", ...)` shows which steps work, runs the graded checks, and explains any failure. After
+# you change your code, rerun the cells below it before an experiment, or if your editor is not JupyterLab.
 
 # %%
 from ds101 import Cluster, on
@@ -182,9 +113,19 @@ from ds101.labs.lab08 import (
 # configuration, and never moves any data itself. Reply to every `Join`, `Leave` and `GetConfiguration` with the latest
 # `Configuration`. In configuration 0, `FIRST` is the only server.
 #
+# | Name | Description |
+# |---|---|
+# | `self.SHARDS` | The number of shards. They are numbered from 0. |
+# | `FIRST` | The address of the server that initially has all the shards. |
+# | `Join(server)`, `Leave(server)` | An operator asks the controller to add or remove a server. |
+# | `GetConfiguration()` | A request for the controller's latest configuration. |
+# | `Configuration(number, owners)` | The reply to all three requests. Shard `i` is assigned to `owners[i]`. |
+#
+# The checks use up to 14 servers and 40 shards in this task, so do not hard-code these numbers.
+#
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
-# <!-- steps of Controller -->
+# <!-- steps of Controller, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -289,11 +230,51 @@ check("lab08", Controller, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · Migrate the shards
 #
+# A configuration says where a shard *should* be. Getting it there is called **shard migration**. When a server learns
+# that one of its shards has been reassigned, it stops serving the shard and sends it to the new owner, retrying until
+# it receives an acknowledgment. At any moment, at most one server may serve the shard. A shard can move away and later
+# return, so it carries a *version* that counts its migrations and lets a server recognize messages from an earlier one.
+# All of the shard's state must move with it, including its deduplication table, which records each client's latest
+# request and the reply.
+#
+# ### The API for this task
+#
+# | Name | Description |
+# |---|---|
+# | `self.RETRY_INTERVAL` | The time between retries, in seconds. |
+# | `self.OPENING_BALANCE` | The initial balance of every account. |
+# | `self.shard_of(account)` | The shard that an account belongs to. Outside a class, use `Bank.shard_of(account)`. |
+# | `CONTROLLER` | The address of the controller. |
+# | `RetryDue()` | A timer for polling and retries. |
+#
+# The checks vary the settings, so do not hard-code their values. From now on, they use 2 to 4 servers with 1 to 12
+# shards, retry intervals from 5 to 150 ms, and opening balances from 0 to 250. These are the messages:
+#
+# | Message | Description |
+# |---|---|
+# | `Update(client, number, amounts)` | Add the amounts to the accounts, as in `{"a": -30, "b": 30}`, either to all of them or to none. An amount of 0 reads an account. A retry has the same `client` and `number`, but comes from a new address, so reply to the sender and not to `client`. |
+# | `Balances(balances)` | The update was executed, and these are the new balances of its accounts. |
+# | `Refused()` | A balance would have become negative, so nothing was changed. |
+# | `NotMine()` | The client should try another server. |
+# | `InstallShard(shard, version, content)` | Hand over a shard. `version` counts its migrations. You choose the format of `content`, using strings, numbers, `None`, lists, and dicts with string keys (but no tuples). |
+# | `ShardInstalled(shard, version)` | The acknowledgment of `InstallShard`. |
+#
+# You can assume the following about the clients:
+#
+# - A client numbers its requests from 1. It retries a request, at any server, until it receives `Balances` or
+#   `Refused`, and only then sends the next one. It may repeat its latest request even after the reply, and it may give
+#   up in the middle of a request and never return. A delayed duplicate of an earlier request must not be executed
+#   again, but it does not matter whether or how you reply to it.
+# - An `Update` names at least one account. The checks never send one with empty `amounts`, so you may handle that case
+#   in any way or not at all. An account's name can be any string.
+#
+# ### What to write
+#
 # Write the `ShardServer`, which executes each `Update` for its shards at most once, and replies `NotMine` if it does
-# not have the shard. It polls the controller, and migrates a shard that has been reassigned, as the primer describes.
+# not have the shard. It polls the controller, and migrates a shard that has been reassigned.
 # In this task, all the accounts of a request are in the same shard. The check supplies its own controller.
 #
-# <!-- steps of ShardServer -->
+# <!-- steps of ShardServer, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -463,11 +444,55 @@ check("lab08", ShardServer, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · Run transactions across shards
 #
+# A transfer can involve accounts on several servers, any of which may crash halfway through. Two-phase locking keeps
+# other requests from seeing a partial transfer, and acquiring the locks in ascending order of shard number prevents
+# deadlock. Two-phase commit makes the transfer atomic.
+#
+# We suggest a variant called **linear two-phase commit**, which needs no separate coordinator. The request travels
+# along the chain of its shards. The server of each shard durably locks that shard and forwards the request and the
+# balances so far in a `Lock` message, which amounts to a yes vote. The server of the last shard knows all the balances,
+# so it acts as the coordinator: it commits unless a balance would become negative, and stores this decision. The
+# decision then travels back along the chain in `Decided` messages, and each server applies its part and releases its
+# lock.
+#
+# ### A worked example
+#
+# Account *a* is in shard 1 on `n1`, and account *b* is in shard 4 on `n2`. Each holds 100 euros. A client transfers 30
+# from *a* to *b*.
+#
+# | Step | Shard 1, on `n1` | Shard 4, on `n2` |
+# |---|---|---|
+# | `n1` receives the `Update` and locks shard 1. | *a* = 100, locked | *b* = 100 |
+# | `n1` sends `Lock` with the request and the balance of *a*. `n2` locks shard 4. | *a* = 100, locked | *b* = 100, locked |
+# | Shard 4 is the last one, so `n2` decides to commit, applies its part and unlocks. | *a* = 100, locked | *b* = 130 |
+# | The `Decided` message from `n2` is lost. `n1` resends `Lock`, and `n2` repeats its stored decision. | *a* = 100, locked | *b* = 130 |
+# | `n1` applies its part, unlocks, and replies to the client. | *a* = 70 | *b* = 130 |
+#
+# For a while, the stored balances add up to 230. No client can observe this, because a read of *a* has to wait for the
+# lock.
+#
+# ### The API for this task
+#
+# | Message | Description |
+# |---|---|
+# | `Lock(request, found)` | The accounts in `found` are locked for this `Update` and have the given balances. The receiver should lock the next shard. |
+# | `Decided(request, shard, balances)` | The `Update` has been decided and applied in `shard`. `balances` holds the new balances, or `None` if it was refused. |
+#
+# ### Retired servers
+#
+# In this task, a server may be **retired**, which means that it stays down forever. This happens only after it has
+# owned no shard for 20 `RETRY_INTERVAL`s without faults, so that it has had time to hand over its shards and every
+# server has had time to learn the configuration. It is never assigned a shard again, and no older configuration that
+# names it arrives afterward. The server that initially has all the shards may be retired too.
+#
+# ### What to write
+#
 # Write `Bank` as a subclass of your `ShardServer`, so **finish Task 2 first**. The accounts of a request can now be in
 # any shards, and the request must change either all of them or none. Shards keep migrating during transactions, so you
-# will need to extend some of the inherited methods. The steps describe the primer's protocol, but you may use another.
+# will need to extend some of the inherited methods. The steps describe linear two-phase commit, but you may use
+# another.
 #
-# <!-- steps of Bank -->
+# <!-- steps of Bank, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -482,7 +507,7 @@ check("lab08", ShardServer, seed=seed, size=size)
 # - *Transaction termination.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, no
 #   transaction is left unfinished, even if its client has given up. A read of all accounts is then answered, and so is
 #   a retry of that read or of any client's latest request. Servers that do not handle a request must still reply
-#   `NotMine`. In the primer's protocol, a request is handled by the server that has its lowest-numbered shard.
+#   `NotMine`. In linear two-phase commit, a request is handled by the server that has its lowest-numbered shard.
 #
 # A server may stay silent while a request waits for a lock, because the client will retry. `Refused` means only that a
 # balance would have become negative. If your protocol aborts a transaction after a conflict or a timeout, as with
@@ -636,6 +661,8 @@ check("lab08", Bank, seed=seed, size=size)
 # and we kill one of the servers for `DOWN` seconds. Ada starts a transfer between the accounts. Immediately afterward,
 # Bob reads the account on the server that is still running.
 #
+# `ask(world, request)` sends an `Update` to one server after another, until one returns `Balances` or `Refused`.
+#
 # **Predict.** With `DOWN = 1.0`, how long does Ada's transfer take? How long does Bob's read take? What would change if
 # Bob's read came first?
 
@@ -678,7 +705,7 @@ with start_cluster({CONTROLLER: Controller, "n1": Bank, "n2": Bank}) as world:
 # %% [markdown]
 # <details><summary>Explanation</summary>
 #
-# With the protocol from the primer, both requests take at least `DOWN` seconds, plus the time that the server needs to
+# With linear two-phase commit, both requests take at least `DOWN` seconds, plus the time that the server needs to
 # restart. The transfer has locked the shard on the running server, and cannot finish without the crashed one. Bob's
 # account is therefore unavailable although its own server is healthy. This is the blocking behavior of two-phase
 # commit: the running server has voted yes and cannot abort on its own, because for all it knows, the other server

@@ -41,23 +41,6 @@ sold_twice()
 # Each server sends a heartbeat every 0.05 seconds. We call this interval a **period**, and we use it as the unit for
 # timeouts and deadlines.
 #
-# ### A worked example
-#
-# The servers do not hear about a new view at the same moment. A **deposed primary** is one that has been replaced, and
-# it may not know that yet. Here, n3 is healthy, but it cannot reach the view service for a while.
-#
-# | Step | Latest view | n3 believes | n4 believes | Value of `seat` at n3 and n4 |
-# |---|---|---|---|---|
-# | Ada puts "Ada". n3 forwards the request, n4 acknowledges it, and n3 replies. | 1: primary n3, backup n4 | view 1 | view 1 | "Ada" and "Ada" |
-# | The heartbeats of n3 are lost, so n4 is promoted. | 2: primary n4, no backup | view 1 | view 2 | "Ada" and "Ada" |
-# | Bob puts "Bob", and n4 replies. | 2 | view 1 | view 2 | "Ada" and "Bob" |
-# | Eve's get reaches n3, which forwards it with view number 1. n4 ignores it, so n3 never replies. | 2 | view 1 | view 2 | "Ada" and "Bob" |
-# | n3 is reconnected and becomes the backup. n4 sends it the whole state. | 3: primary n4, backup n3 | view 3 | view 3 | "Bob" and "Bob" |
-#
-# In the fourth step, n3 has no reason to doubt that it is the primary. If it answered from its own memory, Eve would
-# read "Ada" after Bob's put had completed, which violates linearizability. The only server that can replace n3 is its
-# backup, so asking the backup is a reliable way to find out. The last step is called **state transfer**.
-#
 # ### System model
 #
 # - Node n1 is the view service, and n2 is a gateway that sends the requests of up to 13 clients. Neither crashes. The
@@ -74,17 +57,7 @@ sold_twice()
 #   replied to it, it may even take effect after the client's next request, although it is simpler to discard it then.
 #
 # The view service may replace a healthy server at any time, so no timeout can tell a primary that it is still in
-# charge. However, the view service makes these promises:
-#
-# 1. The primary of each view after the first was either the primary or the *ready* backup of the previous view. The
-#    backup of view 1 is ready from the start, because both servers are empty. Later backups must call `self.ready()`.
-#    Readiness ends with the view: even if the next view has the same backup, it must call `self.ready()` again.
-# 2. A server's view number only increases until it crashes, but it may skip views. Two views that a server sees in a
-#    row can therefore name the same two servers, although the backup has missed requests or restarted in between.
-# 3. A restarted server is in view 0, and it never sees a view that gave it a role before the crash.
-#
-# If the primary crashes while no backup is ready, or if both crash before another backup is ready, the data is lost.
-# The view service then stops announcing views, and the checks expect no more replies.
+# charge. Task 2 lists what the view service promises about a failover.
 #
 # <details><summary>Deadlines</summary>
 #
@@ -105,28 +78,28 @@ sold_twice()
 # |---|---|
 # | `Request(client, seq, op, key, value)` | The request number `seq` of a client, which is positive and increases, but may skip numbers. The `op` is `"get"`, which changes nothing, `"put"`, which replaces the key's value with `value`, or `"append"`, which adds `value` to its end. |
 # | `Reply(client, seq, value)` | The answer, which you send to the sender of the request. For all three operations, `value` is the key's value just after the operation. |
-# | `Forward(view, index, request)`, `Ack(view, index)` | For Task 2: a request for the backup, and its acknowledgment. `view` and `index` are integers. |
-# | `Transfer(view, state)`, `Installed(view)` | For Task 3: the primary's state, and its acknowledgment. The state can combine numbers, strings, lists, tuples, sets and dicts. |
 #
-# The checks do not look at the messages between servers, so you may also define your own `Message` classes. The gateway
-# and the view service ignore them, so a redirect to the primary has no effect. Your servers inherit from `Server`,
-# which talks to the view service for you:
+# Your servers inherit from `Server`, which talks to the view service for you:
 #
 # | Name | Description |
 # |---|---|
 # | `self.view` | The latest view that this server knows, with the fields `number`, `primary` and `backup`. The last two are node names or `None`. Do not assign to it. |
 # | `start(self)` | Runs when the server starts and after every restart. It must call `super().start()` first. |
-# | `view_changed(self)` | Runs just after `self.view` has changed. You may override it. |
-# | `tick(self)` | Runs once per period on every server, whatever its role. You may override it. |
-# | `self.ready()` | Reports that this server, the backup of `self.view`, may be promoted from now on. One call per view is enough. |
-# | `@on(Message)` | Declares a handler, which is called as `handler(self, message, sender)`. To replace an inherited handler, use the same method name. |
-# | `self.id`, `self.send(to, message)` | This server's name, and the method that sends a message. |
 # | `check("lab09", ...)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
+# | `@on(Message)` | Declares a handler, which is called as `handler(self, message, sender)`. |
+# | `self.id`, `self.send(to, message)` | This server's name, and the method that sends a message. |
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
+# </details>
 #
-# Each task's class inherits from the previous one. **After you change a class, rerun the cells below it.**
+# Each task's class inherits from the previous one. After you change your code, rerun the cells below it before an
+# experiment, or if your editor is not JupyterLab.
 
 # %%
 from ds101 import on
@@ -228,6 +201,54 @@ check("lab09", Store, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · Replicate to a backup
 #
+# You will now add a backup, so that the store survives the loss of its primary.
+#
+# ### A worked example
+#
+# The servers do not hear about a new view at the same moment. A **deposed primary** is one that has been replaced, and
+# it may not know that yet. Here, n3 is healthy, but it cannot reach the view service for a while.
+#
+# | Step | Latest view | n3 believes | n4 believes | Value of `seat` at n3 and n4 |
+# |---|---|---|---|---|
+# | Ada puts "Ada". n3 forwards the request, n4 acknowledges it, and n3 replies. | 1: primary n3, backup n4 | view 1 | view 1 | "Ada" and "Ada" |
+# | The heartbeats of n3 are lost, so n4 is promoted. | 2: primary n4, no backup | view 1 | view 2 | "Ada" and "Ada" |
+# | Bob puts "Bob", and n4 replies. | 2 | view 1 | view 2 | "Ada" and "Bob" |
+# | Eve's get reaches n3, which forwards it with view number 1. n4 ignores it, so n3 never replies. | 2 | view 1 | view 2 | "Ada" and "Bob" |
+# | n3 is reconnected and becomes the backup. n4 sends it the whole state. | 3: primary n4, backup n3 | view 3 | view 3 | "Bob" and "Bob" |
+#
+# In the fourth step, n3 has no reason to doubt that it is the primary. If it answered from its own memory, Eve would
+# read "Ada" after Bob's put had completed, which violates linearizability. The only server that can replace n3 is its
+# backup, so asking the backup is a reliable way to find out. The last step is called **state transfer**.
+#
+# ### What the view service promises
+#
+# A backup is *ready* when it has the primary's state and may be promoted. The view service makes three promises:
+#
+# 1. The primary of each view after the first was either the primary or the *ready* backup of the previous view. The
+#    backup of view 1 is ready from the start, because both servers are empty. Later backups, which join only in Task 3,
+#    must call `self.ready()`. Readiness ends with the view: even if the next view has the same backup, it must call
+#    `self.ready()` again.
+# 2. A server's view number only increases until it crashes, but it may skip views. Two views that a server sees in a
+#    row can therefore name the same two servers, although the backup has missed requests or restarted in between.
+# 3. A restarted server is in view 0, and it never sees a view that gave it a role before the crash.
+#
+# If the primary crashes while no backup is ready, or if both crash before another backup is ready, the data is lost.
+# The view service then stops announcing views, and the checks expect no more replies.
+#
+# ### The API for this task
+#
+# | Name | Description |
+# |---|---|
+# | `Forward(view, index, request)`, `Ack(view, index)` | A request for the backup, and its acknowledgment. `view` and `index` are integers. |
+# | `view_changed(self)` | Runs just after `self.view` has changed. You may override it. |
+# | `tick(self)` | Runs once per period on every server, whatever its role. You may override it. |
+#
+# To replace an inherited handler, use the same method name. The checks do not look at the messages between servers, so
+# you may also define your own `Message` classes. The gateway and the view service ignore them, so a redirect to the
+# primary has no effect.
+#
+# ### What to write
+#
 # Write `Replica`, whose primary replies only after its backup has the request. View 1 now has a primary and a backup.
 # Either of them may crash or be removed, and the other then continues as the primary without a backup. No new backup
 # joins in this task.
@@ -236,7 +257,7 @@ check("lab09", Store, seed=seed, size=size)
 # when the acknowledgment arrives. The steps describe the simplest design, which keeps a queue and replicates one
 # request at a time, but they accept other designs too. A request's *index* is its position in the order of execution.
 #
-# <!-- steps of Replica -->
+# <!-- steps of Replica, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -390,11 +411,16 @@ operate("lab09", Replica)
 # In every view after the first, the backup must obtain the primary's state and then call `self.ready()`. From that call
 # on, it may be promoted at any moment.
 #
+# | Name | Description |
+# |---|---|
+# | `Transfer(view, state)`, `Installed(view)` | The primary's state, and its acknowledgment. The state can combine numbers, strings, lists, tuples, sets and dicts. |
+# | `self.ready()` | Reports that this server, the backup of `self.view`, may be promoted from now on. One call per view is enough. |
+#
 # You may need more than the four methods below. `RecoveringReplica` inherits `serve`, `view_changed` and `commit` from
 # your `Replica`, and any of them may forward a request before the transfer has finished. Either make them all forward
 # through one method that you override, such as `tick`, or override them too.
 #
-# <!-- steps of RecoveringReplica -->
+# <!-- steps of RecoveringReplica, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
