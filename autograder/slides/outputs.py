@@ -13,7 +13,8 @@ from autograder.slides.chapter import Cell
 from autograder.slides.page import Element
 from ds101.widgets.predict import Prediction
 
-RESULT = re.compile(r"You made no prediction\. Actual result: (.*)\.\n?")
+# An instructor's chapter has the longer wording if it was built with ds101 1.3.0 or earlier.
+RESULT = re.compile(r"(?:^Result|You made no prediction\. Actual result): (.*)\.\n?", re.M)
 QUANTITY = re.compile(r"(-?\d[\d,]*(?:\.\d+)?)(?:[ %]\D*)?")  # A number, which may have a unit.
 SEARCH = re.compile(r'<p class="ds101-search">(.*?)</p>', re.S)
 IMAGE = re.compile(r"<img [^>]*>")

@@ -99,7 +99,7 @@ class Prediction:
         actual = format_number(outcome) if isinstance(outcome, float) else str(outcome).removesuffix(".")
         actual = with_unit(actual, unit)
         if self.choice is None:
-            return Comparison(f"You made no prediction. Actual result: {actual}.")
+            return Comparison(f"Result: {actual}.")
         correct = self.choice_for(outcome)
         for link in self._links:
             link.send({"form": self._form(correct)})

@@ -1,7 +1,7 @@
 // Recorded outputs would give away the predictions. This hides what follows each one until the user answers.
 
 (() => {
-  const COMPARISON = /^(?:You made no prediction|(?:[✓✗] )?You predicted: .*?)\. Actual result: /m;
+  const COMPARISON = /^(?:Result|(?:[✓✗] )?You predicted: .*?\. Actual result): /m;
 
   const hiders = new Map(); // For each hidden element, the number of unanswered questions that hide it.
   const taken = new Set(); // The comparisons that belong to earlier questions.
@@ -29,7 +29,7 @@
   // Marks the choice that came true, and the user's choice if that is another one.
   function mark(question, choice, comparison) {
     const radios = [...question.querySelectorAll("input[type=radio]")];
-    const results = comparison.split("\n").map((line) => line.split("Actual result: ")[1]);
+    const results = comparison.split("\n").map((line) => line.split(COMPARISON)[1]);
     const withUnit = (value) => /^[\d.]+$/.test(value) && results.some((result) => result?.startsWith(`${value} `));
     const right = radios.find(
       ({ value }) => results.includes(`${value}.`) || results.includes(value) || withUnit(value),

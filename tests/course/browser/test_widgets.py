@@ -96,7 +96,7 @@ def test_answers_survive_a_reload_and_a_new_kernel(server, page, clone):
     page.goto(re.sub(r"/lab[^?]*", "/lab/tree/course/ask.ipynb", address))
     page.get_by_text("| Idle").wait_for()
     choose(page, "Run", "runmenu:run-all")
-    page.get_by_text("You made no prediction").wait_for()
+    page.get_by_text("Result: ").wait_for()
     answers = [page.get_by_label("right", exact=True), page.locator("[data-right]").first.get_by_role("radio").last]
     for answer in answers:
         answer.check()

@@ -30,5 +30,5 @@ def test_the_multiprocess_experiments_work_in_a_kernel_that_cannot_fork(tmp_path
     outputs = [output for cell in notebook.cells for output in cell.outputs]
     assert [output for output in outputs if output.get("name") == "stderr"] == []
     shown = "".join(output.get("text") or output.data["text/plain"] for output in outputs)
-    for expected in ("In the new process, counter is 2", "Actual result: 1.", r"Ada receives b'30\n'", "No report"):
+    for expected in ("In the new process, counter is 2", "Result: 1.", r"Ada receives b'30\n'", "No report"):
         assert expected in shown

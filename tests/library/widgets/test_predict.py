@@ -29,7 +29,7 @@ def test_a_number_matches_the_nearest_choice():
 
 
 def test_choosing_is_optional():
-    assert repr(predict("Unattended?", "yes", "no").compare("yes")) == "You made no prediction. Actual result: yes."
+    assert repr(predict("Unattended?", "yes", "no").compare("yes")) == "Result: yes."
 
 
 def test_invalid_choices_are_rejected():

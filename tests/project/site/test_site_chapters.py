@@ -27,7 +27,7 @@ def test_a_cell_with_real_processes_is_labeled_and_a_question_is_a_card_that_nee
     expect(recorded.locator("xpath=preceding-sibling::*[1]")).to_contain_text("Recorded. The next cell depends on real")
 
     expect(page.locator(".tag_question :is(.cell_input, .ds101-toolbar)")).to_have_count(0)
-    result = page.locator(".cell_output", has_text="Actual result:").first
+    result = page.locator(".cell_output", has_text="Result:").first
     expect(result).to_be_hidden()
     for choice in page.locator(".tag_question").first.get_by_role("radio").all()[:2]:
         choice.check()
@@ -118,15 +118,30 @@ def test_the_first_click_on_a_widget_makes_it_live_and_takes_effect(page, site_u
     expect(widget).not_to_have_text(text)
 
 
-def test_the_first_click_on_a_node_of_a_recording_opens_its_menu(page, site_url):
-    page.emulate_media(reduced_motion="reduce")
+@pytest.mark.parametrize(
+    ("target", "action", "result"),
+    [("node", "Crash", "n5 crashes"), ("message", "Drop", "Heartbeat from n5 to n1 is lost")],
+)
+def test_the_first_click_in_a_recording_opens_a_menu_at_the_same_time(page, site_url, target, action, result):
     page.goto(site_url + FIRST_CHAPTER)
     cell = page.locator(".tag_runnable:has(.ds101-player[data-live])").first
-    player = cell.locator(".ds101-player")
-    node = page.wait_for_function("(player) => player.view?.positions?.n2", arg=player.element_handle()).json_value()
-    canvas = player.evaluate_handle("(player) => player.view.canvas").as_element()
-    canvas.click(position={"x": node["x"], "y": node["y"]})
-    expect(cell.frame_locator(".ds101-frame").get_by_role("menuitem", name="Crash")).to_be_visible()
+    cell.get_by_role("button", name="Step forward").click()
+    cell.get_by_label("Speed").select_option("10000")
+    show_heartbeat = """({view, run}) => {
+        const message = run.flights.findLast(({type, to}) => type === "Heartbeat" && to === "n1");
+        view.goTo((message.begin + message.end) / 2);
+        return {message, node: view.positions.n5};
+    }"""
+    point = cell.locator(".ds101-player").evaluate(show_heartbeat)[target]
+    clock = cell.locator(".clock").inner_text()
+    cell.locator(".ring").click(position={"x": point["x"], "y": point["y"]})
+
+    live = cell.frame_locator(".ds101-frame")
+    expect(live.get_by_role("menuitem", name=action)).to_be_in_viewport()
+    expect(live.locator(".clock")).to_have_text(clock)
+    expect(live.get_by_role("button", name="running, leader n5")).to_have_count(5)
+    live.get_by_role("menuitem", name=action).click()
+    expect(live.locator(".status")).to_contain_text(result)
 
 
 def test_the_links_serve_both_paths_where_they_part(page, site_url):

@@ -40,7 +40,7 @@ def take_chapter(page: Page, url: str) -> None:
                 practice(cell)
             if entry["check"]:
                 expect(cell.locator(".ds101-output")).to_contain_text(re.compile(r"\bSolved\b"))
-    assert "You made no prediction" not in page.locator("article").inner_text()
+    assert "Result: " not in page.locator("article").inner_text()
     assert page.locator(".ds101-outdated, .ds101-unfold").count() == 0
     assert errors == []
 
@@ -63,10 +63,10 @@ def test_the_last_chapter_can_be_finished_and_no_old_output_passes_for_a_new_one
 
     choice = page.locator("[data-question] input").last
     choose(choice)
-    comparison = page.locator(".ds101-output", has_text="Actual result").last
+    comparison = page.locator(".ds101-output", has_text="Result:").last
     expect(comparison).to_contain_text(f"You predicted: {choice.get_attribute('value')}.")
 
-    experiment = page.locator(".tag_runnable", has_text="Actual result").last
+    experiment = page.locator(".tag_runnable", has_text="Result:").last
     edit(experiment, "print('a draft')")
     page.reload()
     expect(experiment.locator(".ds101-outdated")).to_contain_text("recorded with the original code")
