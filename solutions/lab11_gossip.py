@@ -25,7 +25,7 @@ counted_twice()
 #
 # Some applications need neither a leader nor consensus. Any replica may accept an update, as long as all replicas
 # eventually agree. In this lab, you achieve that eventual consistency by combining the gossip protocol of
-# [Chapter 09](../../course/09-architectures.ipynb) with the CRDTs of
+# [Chapter 09](../../course/09-architectures.ipynb) with the conflict-free replicated data types (CRDTs) of
 # [Chapter 06](../../course/06-replication-and-consistency.ipynb).
 #
 # Each replica runs as an operating-system process and gossips over TCP sockets. You will operate five such processes
@@ -38,47 +38,8 @@ counted_twice()
 # nodes that already know. Reaching all of *n* nodes takes about log₂ *n* + ln *n* rounds, which is about 17 rounds for
 # a thousand nodes. Gossip needs no acknowledgments, because later rounds make up for any message that is lost.
 #
-# ### Merging makes the replicas converge
-#
-# A node that receives another node's state merges it into its own. Messages can arrive late, repeatedly and in any
-# order, so the merge function must have three properties:
-#
-# | Property | Definition | Why it matters |
-# |---|---|---|
-# | **Commutative** | `merge(a, b) == merge(b, a)` | States can arrive in any order. |
-# | **Associative** | `merge(merge(a, b), c) == merge(a, merge(b, c))` | A state can arrive directly or already merged into another node's state. |
-# | Idempotent | `merge(a, a) == a` | A state can arrive more than once. |
-#
-# Set union has all three properties, and so does the maximum of two numbers. Addition is commutative and associative
-# but not idempotent, which is why Noor's total was too high.
-#
-# Local updates must also make the state grow, in the sense that merging the old state with the new one gives the new
-# one. Otherwise, a delayed message could undo an update. A data type that follows these rules is a state-based CRDT
-# (conflict-free replicated data type). Replicas that have seen the same updates are guaranteed to be in the same state.
-#
-# ### A worked example
-#
-# A **grow-only counter**, or G-Counter, has one entry *per node*, which holds the amount that this node has counted. A
-# node increases only its own entry. Merging takes the maximum of each entry, and the value of the counter is the sum of
-# all entries.
-#
-# | Step | State of n1 | State of n2 | Totals at n1 and n2 |
-# |---|---|---|---|
-# | n1 counts 100, and n2 counts 30. | `{n1: 100}` | `{n2: 30}` | 100 and 30 |
-# | n1 gossips to n2. | `{n1: 100}` | `{n1: 100, n2: 30}` | 100 and 130 |
-# | The same message arrives again. | `{n1: 100}` | `{n1: 100, n2: 30}` | 100 and 130 |
-# | n1 counts 5 more. | `{n1: 105}` | `{n1: 100, n2: 30}` | 105 and 130 |
-# | n2 gossips to n1. | `{n1: 105, n2: 30}` | `{n1: 100, n2: 30}` | 135 and 130 |
-# | n1 gossips to n2. | `{n1: 105, n2: 30}` | `{n1: 105, n2: 30}` | 135 and 135 |
-#
-# In the fifth step, n1 receives an outdated value for its own entry, and the maximum discards it.
-#
-# ### Deleting from a state that only grows
-#
-# Suppose that a replica removes an item from a set by simply deleting it. The next merge with a replica that still has
-# the item brings it back. The removal must therefore be recorded as new information, in a marker called a
-# **tombstone**. Tombstones spread by gossip like any other update. In Task 3, you will decide what exactly a tombstone
-# should refer to.
+# A node that receives another node's state *merges* it into its own. In Task 1, the state is a set, and merging takes
+# the union.
 #
 # ### System model
 #
@@ -92,14 +53,12 @@ counted_twice()
 # %% [markdown]
 # ## The API
 #
-# These are the messages of the protocol:
+# Task 1 uses these messages:
 #
 # | Message | Meaning | Reply |
 # |---|---|---|
 # | `Tell(news)` | A client reports a news item, which is a string. | `Done()` |
-# | `Count(amount)` | A client adds an integer, which may be negative, to the counter. | `Done()` |
-# | `Add(item)`, `Remove(item)` | A client adds a string to the basket or removes it. | `Done()` |
-# | `Look()` | A client reads this node's current value. | `Seen(items)` with a list of strings, or `Total(amount)` for the counter |
+# | `Look()` | A client reads this node's current value. | `Seen(items)` with a list of strings |
 # | `Gossip(state)` | A node sends its state to a peer. You choose the format, which can combine numbers, strings, Booleans, `None`, lists, tuples, sets and dicts. | None required |
 #
 # Reply to every request, even if it changes nothing. Without faults, the reply must arrive within 30 rounds.
@@ -108,22 +67,26 @@ counted_twice()
 #
 # | Name | Description |
 # |---|---|
+# | `self.set_timer(Round(), after=self.PERIOD)` | Schedules the next round. The checks vary `PERIOD`, so do not hard-code its value. |
+# | `self.random` | A random number generator, as in `self.random.choice(self.peers)`. Python's `random` module is not allowed, because runs must be reproducible. |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
 # | `start(self)` | Runs when the node starts and after every restart. A crash erases everything except `self.storage`. |
 # | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. Its return value is ignored. |
 # | `self.id`, `self.peers` | This node's name, and the names of the other nodes. |
 # | `self.send(to, message)` | Sends a message to a node, or a reply to a client: `self.send(client, Done())`. |
-# | `self.set_timer(Round(), after=self.PERIOD)` | Schedules the next round. The checks vary `PERIOD`, so do not hard-code its value. |
-# | `self.random` | A random number generator, as in `self.random.choice(self.peers)`. Python's `random` module is not allowed, because runs must be reproducible. |
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. Values that you read from it are read-only, so assign a modified copy. |
 # | `check("lab11", ...)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. |
 #
 # You may also define your own messages by subclassing `ds101.Message`, for example to exchange digests or deltas. The
 # clients ignore them.
+# </details>
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
-#
-# The classes of Tasks 2 and 3 inherit from that of Task 1. **After you change a class, rerun the cells below it.**
 
 # %%
 from ds101 import on
@@ -267,10 +230,55 @@ operate("lab11", Rumor)
 # %% [markdown]
 # ## Task 2 · Build a replicated counter
 #
+# Noor's counter needs a more careful merge than the news did.
+#
+# ### Merging makes the replicas converge
+#
+# Messages can arrive late, repeatedly and in any order, so the merge function must have three properties:
+#
+# | Property | Definition | Why it matters |
+# |---|---|---|
+# | **Commutative** | `merge(a, b) == merge(b, a)` | States can arrive in any order. |
+# | **Associative** | `merge(merge(a, b), c) == merge(a, merge(b, c))` | A state can arrive directly or already merged into another node's state. |
+# | Idempotent | `merge(a, a) == a` | A state can arrive more than once. |
+#
+# Set union has all three properties, and so does the maximum of two numbers. Addition is commutative and associative
+# but not idempotent, which is why Noor's total was too high.
+#
+# Local updates must also make the state grow, in the sense that merging the old state with the new one gives the new
+# one. Otherwise, a delayed message could undo an update. A data type that follows these rules is a state-based CRDT.
+# Replicas that have seen the same updates are guaranteed to be in the same state.
+#
+# ### A worked example
+#
+# A **grow-only counter**, or G-Counter, has one entry *per node*, which holds the amount that this node has counted. A
+# node increases only its own entry. Merging takes the maximum of each entry, and the value of the counter is the sum of
+# all entries.
+#
+# | Step | State of n1 | State of n2 | Totals at n1 and n2 |
+# |---|---|---|---|
+# | n1 counts 100, and n2 counts 30. | `{n1: 100}` | `{n2: 30}` | 100 and 30 |
+# | n1 gossips to n2. | `{n1: 100}` | `{n1: 100, n2: 30}` | 100 and 130 |
+# | The same message arrives again. | `{n1: 100}` | `{n1: 100, n2: 30}` | 100 and 130 |
+# | n1 counts 5 more. | `{n1: 105}` | `{n1: 100, n2: 30}` | 105 and 130 |
+# | n2 gossips to n1. | `{n1: 105, n2: 30}` | `{n1: 100, n2: 30}` | 135 and 130 |
+# | n1 gossips to n2. | `{n1: 105, n2: 30}` | `{n1: 105, n2: 30}` | 135 and 135 |
+#
+# In the fifth step, n1 receives an outdated value for its own entry, and the maximum discards it.
+#
+# ### What to write
+#
 # Write `Tally`, a subclass of your `Rumor`. It is a counter that supports both increments and decrements, which is
 # known as a **PN-Counter** (for positive and negative). Clients now send `Count` requests to any node while nodes crash
 # and the network is partitioned. In the end, all nodes must report the same total, which includes each acknowledged
 # count exactly once. The merge in `Rumor` probably does not suit this state, so you will need a new one.
+#
+# | Message | Meaning | Reply |
+# |---|---|---|
+# | `Count(amount)` | A client adds an integer, which may be negative, to the counter. | `Done()` |
+# | `Look()` | A client reads the counter at this node. | `Total(amount)` |
+#
+# After you change a class, rerun the cells below it before an experiment, or if your editor is not JupyterLab.
 #
 # <!-- steps of Tally -->
 #
@@ -343,10 +351,20 @@ check("lab11", Tally, seed=seed, size=size)
 # %% [markdown]
 # ## Task 3 · Build a replicated set
 #
+# Suppose that a replica removes an item from a set by simply deleting it. The next merge with a replica that still has
+# the item brings it back. The removal must therefore be recorded as new information, in a marker called a
+# **tombstone**. Tombstones spread by gossip like any other update. In this task, you decide what exactly a tombstone
+# should refer to.
+#
 # Write `Basket`, another subclass of your `Rumor`. It is a shopping basket that a family edits from several phones. A
 # removal cancels only the additions that its node has already seen. If one person removes milk while another
 # concurrently adds it, the addition wins, and milk can also be added again later. This CRDT is called an
 # **observed-remove set**, or OR-Set. You will again need a suitable merge.
+#
+# | Message | Meaning | Reply |
+# |---|---|---|
+# | `Add(item)`, `Remove(item)` | A client adds a string to the basket or removes it. | `Done()` |
+# | `Look()` | A client reads the basket at this node. | `Seen(items)` with a list of strings |
 #
 # <!-- steps of Basket -->
 #

@@ -47,25 +47,11 @@ forgotten_vote()
 # *all* nodes, not just of those that reply, becomes the leader for that term. It then sends regular heartbeats to
 # prevent further elections.
 #
-# | Current role | Event | New role | Action |
-# |---|---|---|---|
-# | Follower or candidate | The election timeout expires. | Candidate | Increment the term, vote for itself, and request votes. |
-# | Candidate | A majority has voted for it in its term. | Leader | Start sending heartbeats. |
-# | Candidate | A heartbeat for its own term arrives. | Follower | Reset the election timer. |
-# | Any | A message with a higher term arrives. | Follower | Adopt that term, in which it has not voted yet. |
-#
 # ### Why there is at most one leader per term
 #
 # Each node votes for at most one candidate per term. Any two majorities have a node in common, so two candidates cannot
 # both win the same term. The paper calls this property **election safety**. The argument holds only if a node remembers
 # its vote across crashes, so the node must write its term and its vote to storage *before* it sends the vote.
-#
-# ### Why some candidate eventually wins
-#
-# If several nodes become candidates at the same moment, each votes for itself, and possibly none gets a majority. After
-# such a **split vote**, the candidates time out and try again in the next term. With equal timeouts, this could repeat
-# forever, so each node draws a new random timeout from a range whenever it resets its timer. Usually, one node times
-# out first and wins before the others do.
 #
 # ### Which candidates must not win
 #
@@ -114,39 +100,41 @@ forgotten_vote()
 #
 # | Name | Description |
 # |---|---|
+# | `self.set_timer(timer, after=seconds)` | Set a timer, replacing an equal one. If `after` is a pair `(low, high)`, the delay is drawn at random from that range. |
+# | `self.ELECTION_TIMEOUT` | The range of election timeouts, in seconds. The checks vary it, so do not hard-code it. |
+# | `self.FIRST_TERM` | The term of a node that has never stored one, which is 2. |
+# | `self.last_log_index`, `self.last_log_term` | The index and the term of the last entry in this node's log. |
+#
+# <details><summary>What every node can do</summary>
+#
+# | Name | Description |
+# |---|---|
 # | `start(self)` | Your method that runs when the node starts, and again after each crash. |
 # | `@on(Message)`, `@on(Timer)` | Mark a method as a handler: `handler(self, message, sender)` or `handler(self, timer)`. |
 # | `self.id`, `self.peers` | This node's name, and the names of all other nodes. |
 # | `self.send(to, message)`, `self.broadcast(message)` | Send a message to one node or to all peers. It leaves when the handler returns. |
 # | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. |
-# | `self.set_timer(timer, after=seconds)` | Set a timer, replacing an equal one. If `after` is a pair `(low, high)`, the delay is drawn at random from that range. |
 # | `self.cancel_timer(timer)` | Cancel a timer. |
 # | `self.log(text)` | Add a note for debugging. The card of a failing run shows it, like the output of `print`. |
-# | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | The range of election timeouts and the time between heartbeats, in seconds. The checks vary both, so do not hard-code them. |
-# | `self.FIRST_TERM` | The term of a node that has never stored one, which is 2. |
-# | `self.last_log_index`, `self.last_log_term` | The index and the term of the last entry in this node's log. |
 #
-# The nodes use these messages and timers. In the paper, `Vote` is the result of the RequestVote RPC, and a heartbeat is
-# an AppendEntries RPC without entries.
+# After each task, `check("lab12", ...)` shows which steps of the task work, runs the graded checks, and shows a
+# counterexample if a property fails. The checks observe only what your nodes do, so you can name your attributes as you
+# like. To inspect a run yourself, `reigns(trace)` lists which node sent heartbeats in which term.
+# </details>
+#
+# Task 1 uses two messages and a timer. In the paper, `Vote` is the result of the RequestVote RPC.
 #
 # | Name | Meaning |
 # |---|---|
 # | `RequestVote(term, last_log_index, last_log_term)` | A candidate requests a vote. Sending it counts as the candidate's vote for itself. |
 # | `Vote(term, granted)` | The reply, with the voter's current term. |
-# | `Heartbeat(term)` | The sender is the leader for this term. |
-# | `HeartbeatReply(term)` | The reply, with the receiver's current term. |
 # | `ElectionTimeout()` | The election timer of a follower or a candidate. |
-# | `HeartbeatDue()` | The leader's timer for the next heartbeat. |
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic. Let `set_timer`
 # draw your random timeouts.
 #
-# After each task, `check("lab12", ...)` shows which steps of the task work, runs the graded checks, and shows a
-# counterexample if a property fails. The checks observe only what your nodes do, so you can name your attributes as you
-# like. To inspect a run yourself, `reigns(trace)` lists which node sent heartbeats in which term.
-#
-# ### Extensions of Raft
+# <details><summary>Extensions of Raft, most of which this lab rules out</summary>
 #
 # This lab is about the basic election, so it rules out most of the extensions that you may know from Ongaro's thesis or
 # from other implementations. You may use pre-vote and leader stickiness in the log replication lab (lab13).
@@ -160,8 +148,7 @@ forgotten_vote()
 #
 # Your nodes may send message types of your own, but the test peers ignore them, and they count toward the limit on
 # messages in task 3. Votes and heartbeats must use the given messages, and not a subclass of `RequestVote` or `Vote`.
-#
-# Each class extends the previous one. **When you change a class, rerun the cells below it.**
+# </details>
 
 # %%
 from ds101 import Cluster, NodeError, Simulation, on
@@ -186,7 +173,7 @@ from ds101.labs.lab12 import (
 #
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
-# <!-- steps of Voter -->
+# <!-- steps of Voter, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -287,9 +274,30 @@ check("lab12", Voter, seed=seed, size=size)
 # %% [markdown]
 # ## Task 2 · Run an election
 #
+# Your node has only been a follower so far. These events change its role:
+#
+# | Current role | Event | New role | Action |
+# |---|---|---|---|
+# | Follower or candidate | The election timeout expires. | Candidate | Increment the term, vote for itself, and request votes. |
+# | Candidate | A majority has voted for it in its term. | Leader | Start sending heartbeats. |
+# | Any | A message with a higher term arrives. | Follower | Adopt that term, in which it has not voted yet. |
+#
+# If several nodes become candidates at the same moment, each votes for itself, and possibly none gets a majority. After
+# such a **split vote**, the candidates time out and try again in the next term. With equal timeouts, this could repeat
+# forever, so each node draws a new random timeout from a range whenever it resets its timer. Usually, one node times
+# out first and wins before the others do.
+#
 # Write the `Candidate`, which extends your `Voter`. Whenever its election timeout expires, it starts an election in the
 # next term and asks all of its peers for their votes. Once a majority of all nodes has voted for it, it becomes the
 # leader and announces this with a `Heartbeat`.
+#
+# | Name | Meaning |
+# |---|---|
+# | `Heartbeat(term)` | The sender is the leader for this term. In the paper, this is an AppendEntries RPC without entries. |
+# | `HeartbeatDue()` | The leader's timer for the next heartbeat. |
+# | `self.HEARTBEAT_INTERVAL` | The time between heartbeats, in seconds. The checks vary it, so do not hard-code it. |
+#
+# After you change a class, rerun the cells below it before an experiment, or if your editor is not JupyterLab.
 #
 # <!-- steps of Candidate -->
 #
@@ -379,8 +387,10 @@ check("lab12", Candidate, seed=seed, size=size)
 # ## Task 3 · Send and follow heartbeats
 #
 # Write `Raft`, which extends your `Candidate` and completes the protocol. A leader sends regular heartbeats, which keep
-# the other nodes from starting elections. A node that sees a higher term in any message becomes a follower, even if it
-# was the leader. When the heartbeats stop, the remaining nodes elect a new leader.
+# the other nodes from starting elections. A candidate that receives a heartbeat for its own term has lost, and becomes
+# a follower. When the heartbeats stop, the remaining nodes elect a new leader.
+#
+# The reply to a heartbeat is `HeartbeatReply(term)`, with the receiver's current term.
 #
 # <!-- steps of Raft -->
 #
@@ -483,8 +493,8 @@ check("lab12", Raft, seed=seed, size=size)
 # %% [markdown]
 # ## Experiment: run your election
 #
-# Run the check above first. The next cell then starts your `Raft` as five processes, as `ds101 run lab12` does in a
-# terminal. Its election timeouts are 1.5 to 3 seconds, so that you can watch. **Predict** each result before you click.
+# The next cell starts your `Raft` as five processes, as `ds101 run lab12` does in a terminal. Its election timeouts are
+# 1.5 to 3 seconds, so that you can watch. **Predict** each result before you click.
 #
 # 1. **Pause** the leader until it has a successor, and then **Resume** it. Which of the two leads now?
 # 2. **Kill** two followers and then the leader. What happens to the terms? Is it enough to **Restart** one node?

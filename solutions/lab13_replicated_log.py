@@ -57,39 +57,6 @@ lost_sale()
 # existing entry, meaning that it has the same index but a different term, the follower deletes the existing entry and
 # all that follow it. A leader never overwrites or deletes entries in its own log.
 #
-# A leader creates at most one entry per index in its term. Together with the consistency check, this gives the **log
-# matching** property: if two logs have an entry with the same index and term, they are identical up to and including
-# that entry.
-#
-# ### Committing entries
-#
-# A node may apply an entry only once it is *committed*, which means that it can no longer be overwritten. Raft's
-# *commit rule* says when that is. The leader commits an entry from its own term once a majority of all nodes has stored
-# it, and this also commits all earlier entries. It never commits an entry from an earlier term just by counting copies,
-# for the reason shown in the bad run.
-#
-# Such an entry has to wait for one from the current term. In the extended Raft paper, a new leader immediately appends
-# an entry that does nothing. In this lab, the next request or retry from a client is enough.
-#
-# The index of the last entry that a node knows to be committed is its **commit index**. The leader includes its commit
-# index in every `AppendEntries`, so that the followers learn it too. A follower adopts it only up to the last entry
-# that this message has shown to match, because any entries beyond that may still be replaced. Each node applies the
-# committed entries to its store in log order, and the leader then replies to the client.
-#
-# Why is a committed entry safe? A majority stores the entry, and any later leader needs the votes of a majority, so at
-# least one of its voters has the entry. By the election restriction of lab12, that voter refuses a candidate whose log
-# is less up to date than its own. If the entry is from the committing leader's own term, a log that is at least as up
-# to date either contains that leader's log up to the entry or was copied from a later leader, which by the same
-# argument had the entry. The argument fails for an older entry: in the bad run, n5's log from term 3 lacks C12 and
-# still beats the logs that end in term 2. The paper proves in detail that every later leader has every committed entry,
-# a property that it calls **leader completeness**.
-#
-# ### Compacting the log
-#
-# A log that only grows eventually fills the disk, and it takes longer and longer to replay after a restart. With **log
-# compaction**, a node saves a *snapshot* of its state and discards the entries that the snapshot covers. If a follower
-# needs entries that the leader has discarded, the leader sends its snapshot instead.
-#
 # ### A worked example
 #
 # n1 is the leader in term 3. Each number is the term of one log entry, starting at index 1.
@@ -98,7 +65,6 @@ lost_sale()
 # |---|---|---|---|
 # | n3 was the leader in term 2 and appended an entry that reached no other node. n1 has just appended entry 3. | `1 1 3` | `1 1` | `1 2` |
 # | n1 sends entry 3, which follows (index 2, term 1). n2 accepts it. n3 rejects it, because its entry 2 has term 2. | `1 1 3` | `1 1 3` | `1 2` |
-# | Two of three nodes store entry 3, which is from n1's own term. n1 advances its commit index to 3. | `1 1 3` | `1 1 3` | `1 2` |
 # | n1 retries with the entries that follow (index 1, term 1). n3 deletes its conflicting entry and accepts both. | `1 1 3` | `1 1 3` | `1 1 3` |
 #
 # ### System model
@@ -118,45 +84,39 @@ lost_sale()
 # %% [markdown]
 # ## The API
 #
-# Your first class extends `Replica`. As in the election lab (lab12), you have `self.id`, `self.peers`, `self.send`,
-# `self.broadcast`, `self.storage`, `self.set_timer`, `self.cancel_timer`, `self.log(text)` and `@on`, and
-# [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the introductory lab (lab00) apply.
-# The timers `ElectionTimeout` and `HeartbeatDue` and the messages `RequestVote` and `Vote` are
-# unchanged. Nodes now start in term 0 with an empty log.
+# Your first class extends `Replica`, and starts in term 0 with an empty log. `RequestVote`, `Vote` and the timer
+# `ElectionTimeout` are the same as in lab12. The checks vary the range `self.ELECTION_TIMEOUT` between 0.02 and 10
+# seconds, so do not hard-code it.
 #
-# The settings are `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` and, for task 4, `self.MOST_ENTRIES`. The checks
-# vary them, so do not hard-code their values. Election timeouts range from 0.02 to 10 seconds, the minimum timeout is
-# at least three heartbeat intervals, and `MOST_ENTRIES` can be as low as 1.
+# <details><summary>What every node can do</summary>
+#
+# As in the election lab (lab12), you have `self.id`, `self.peers`, `self.send`, `self.broadcast`, `self.storage`,
+# `self.set_timer`, `self.cancel_timer`, `self.log(text)` and `@on`.
+#
+# After each task, `check("lab13", ...)` shows which steps of the task work, runs the graded checks, and shows a
+# counterexample if a property fails.
+# </details>
+#
+# Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in the introductory lab (lab00).
 #
 # | Message | Meaning |
 # |---|---|
-# | `Request(client, number, key, value)` | Write `value` under `key`, or read the key if `value` is `None`. `client` and `number` identify the request. |
-# | `Reply(value)` | The request has been applied, and `value` was the key's value right afterward (`None` if it had none). Send it to the request's sender, not to `request.client`: each attempt has its own address. |
-# | `NotLeader()` | The client should try another node. This does not promise that the request will never be applied. |
-# | `AppendEntries(term, leader_commit, prev_log_index, prev_log_term, entries)` | Append `entries` after the entry with this index and term. `leader_commit` is the leader's commit index. At index 0, the checks send the term 0, and accept any term from your leader. |
+# | `AppendEntries(term, leader_commit, prev_log_index, prev_log_term, entries)` | Append `entries` after the entry with this index and term. Ignore `leader_commit` until task 2. At index 0, the checks send the term 0, and accept any term from your leader. |
 # | `AppendReply(term, success, index)` | The reply, with the follower's current term. On success, the logs match up to `index`. On failure, `index` is a hint for the leader. The test followers send their last index, and yours may send any number. |
-# | `InstallSnapshot(term, last_included_index, last_included_term, state)` | The leader's snapshot, which covers the log up to this entry. The reply is an `AppendReply`. |
 #
-# The class `Log` does the index arithmetic for you. A log is immutable, so `replace_after` and `compact` return a new
-# log, which you can assign to a key of `self.storage`.
+# The class `Log` does the index arithmetic for you. A log is immutable, so `replace_after` returns a new log, which you
+# can assign to a key of `self.storage`. The name `self.log` is taken, so use `self.entries`.
 #
 # | Name | Description |
 # |---|---|
-# | `Entry(term, request)` | One log entry. A new leader may append `Entry(term, None)`, the no-op entry of the Raft paper, provided that your store skips it. |
+# | `Entry(term, request)` | One log entry. |
 # | `Log()` | An empty log. The first entry has index 1. |
 # | `log.last_index`, `log.last_term` | The index and the term of the last entry, or 0 for an empty log. |
-# | `log.term_at(index)` | Return the entry's term, or `None` if the log does not have it. At `log.start`, return `log.start_term`, so index 0 of a new log has term 0. |
+# | `log.term_at(index)` | Return the entry's term, or `None` if the log does not have it. Index 0 of a new log has term 0. |
 # | `log.after(index)` | Return a list of the entries after `index`. |
 # | `log.replace_after(index, entries)` | Return a log with the existing entries up to `index`, followed by `entries`. |
-# | `log.compact(index, term, state)` | Return a log in which a snapshot of `state` replaces the entries up to `index`. Later entries are kept only if the log has an entry with this index and term. |
-# | `log.start`, `log.start_term` | The index and the term of the last entry that the snapshot covers, or 0 without a snapshot. |
-# | `log.state` | A copy of the snapshot's state. It is stored as JSON, so tuples come back as lists. |
 #
-# After each task, `check("lab13", ...)` shows which steps of the task work, runs the graded checks, and shows a
-# counterexample if a property fails. For your own experiments, `ask(world, request)` tries each node in turn until one
-# sends a `Reply`, and returns that node's name.
-#
-# <details><summary>Extensions of Raft</summary>
+# <details><summary>Extensions of Raft, some of which this lab rules out</summary>
 #
 # You need none of these techniques, but you may know them from Ongaro's thesis or from other implementations.
 #
@@ -175,8 +135,6 @@ lost_sale()
 # copy of your own class answers it, as a follower that has restarted with your node's storage. Real votes, entries and
 # acknowledgments must still use the given messages. A subclass of `RequestVote` or `Vote` counts as a type of your own.
 # </details>
-#
-# Each class extends the previous one. **When you change a class, rerun the cells below it.**
 
 # %%
 from ds101 import Cluster, NodeError, Simulation, on
@@ -204,12 +162,9 @@ from ds101.labs.lab13 import (
 # Write the `Follower`. It votes as in the election lab (lab12), but now by comparing its real log, and it accepts
 # entries from a leader.
 #
-# In task 2, your follower also learns to advance its commit index. Do that in a method of its own, which tasks 3 and 4
-# can override.
-#
 # Write one step at a time, and run the check after each. Its card shows what to write or fix next.
 #
-# <!-- steps of Follower -->
+# <!-- steps of Follower, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -330,21 +285,64 @@ check("lab13", Follower, seed=seed, size=size)
 # </details>
 # <details><summary>Hint 3</summary>
 #
-# The name `self.log` is taken, so keep your log in `self.entries`. The consistency check compares
-# `self.entries.term_at(request.prev_log_index)` with `request.prev_log_term`. If it passes, find the first new entry
-# whose term differs from yours at that index, and call `replace_after` from there. Store the log before you reply.
+# The consistency check compares `self.entries.term_at(request.prev_log_index)` with `request.prev_log_term`. If it
+# passes, find the first new entry whose term differs from yours at that index, and call `replace_after` from there.
+# Store the log before you reply.
 # </details>
 
 # %% [markdown]
 # ## Task 2 · The leader
+#
+# The leader decides when an entry is safe to apply. That decision relies on a property of the logs.
+#
+# A leader creates at most one entry per index in its term. Together with the consistency check, this gives the **log
+# matching** property: if two logs have an entry with the same index and term, they are identical up to and including
+# that entry.
+#
+# ### Committing entries
+#
+# A node may apply an entry only once it is *committed*, which means that it can no longer be overwritten. Raft's
+# *commit rule* says when that is. The leader commits an entry from its own term once a majority of all nodes has stored
+# it, and this also commits all earlier entries. It never commits an entry from an earlier term just by counting copies,
+# for the reason shown in the bad run.
+#
+# In the worked example before task 1, n1 can commit entries 1 to 3 as soon as n2 acknowledges entry 3. Two of three
+# nodes then store that entry, and it is from n1's own term.
+#
+# An entry from an earlier term has to wait for one from the current term. In the extended Raft paper, a new leader
+# immediately appends a *no-op* entry, which does nothing. You may append `Entry(term, None)` for this purpose, provided
+# that your store skips it, but in this lab, the next request or retry from a client is enough.
+#
+# The index of the last entry that a node knows to be committed is its **commit index**. The leader includes its commit
+# index in every `AppendEntries`, so that the followers learn it too. A follower adopts it only up to the last entry
+# that this message has shown to match, because any entries beyond that may still be replaced. Each node applies the
+# committed entries to its store in log order, and the leader then replies to the client.
+#
+# Why is a committed entry safe? A majority stores the entry, and any later leader needs the votes of a majority, so at
+# least one of its voters has the entry. By the election restriction of lab12, that voter refuses a candidate whose log
+# is less up to date than its own. If the entry is from the committing leader's own term, a log that is at least as up
+# to date either contains that leader's log up to the entry or was copied from a later leader, which by the same
+# argument had the entry. The argument fails for an older entry: in the bad run, n5's log from term 3 lacks C12 and
+# still beats the logs that end in term 2. The paper proves in detail that every later leader has every committed entry,
+# a property that it calls **leader completeness**.
+#
+# ### What to write
 #
 # Write the `Leader`, which extends your `Follower`. Elections work as in the election lab (lab12). A leader appends
 # each client request to its log, sends its entries to the followers, and commits them by the commit rule. It tracks two
 # numbers for each follower: the index of the next entry to send (*nextIndex* in the paper), and the highest index that
 # the follower has acknowledged (*matchIndex*).
 #
-# Your leader does not send a `Reply` until task 3. Put the code that sends entries to one follower in a method of its
-# own, so that task 4 can override it.
+# | Name | Description |
+# |---|---|
+# | `Request(client, number, key, value)` | Write `value` under `key`, or read the key if `value` is `None`. `client` and `number` identify the request. |
+# | `NotLeader()` | The client should try another node. This does not promise that the request will never be applied. |
+# | `HeartbeatDue()`, `self.HEARTBEAT_INTERVAL` | The leader's timer and its interval, as in lab12. The checks vary the interval, which is at most a third of the minimum election timeout. |
+#
+# Your leader does not send a `Reply` until task 3. Write one method that sends entries to one follower, and add one to
+# your `Follower` that advances the commit index, so that tasks 3 and 4 can override them.
+#
+# After you change a class, rerun the cells below it before an experiment, or if your editor is not JupyterLab.
 #
 # <!-- steps of Leader -->
 #
@@ -493,6 +491,11 @@ check("lab13", Leader, seed=seed, size=size)
 # Entries are committed in your `Follower` and `Leader` code, so you will also need to override the method that advances
 # the commit index.
 #
+# | Name | Description |
+# |---|---|
+# | `Reply(value)` | The request has been applied, and `value` was the key's value right afterward (`None` if it had none). Send it to the request's sender, not to `request.client`: each attempt has its own address. |
+# | `ask(world, request)` | For your own experiments: try each node in turn until one sends a `Reply`, and return that node's name. |
+#
 # <!-- steps of Store -->
 #
 # <details><summary>Exact rules</summary>
@@ -592,8 +595,8 @@ check("lab13", Store, seed=seed, size=size)
 # %% [markdown]
 # ## Experiment: run your box office
 #
-# Run the check above first. The next cell then starts your `Store` as five processes, as `ds101 run lab13` does in a
-# terminal. Three clients sell and look up seats. The election timeouts are 1.5 to 3 seconds, so that you can watch.
+# The next cell starts your `Store` as five processes, as `ds101 run lab13` does in a terminal. Three clients sell and
+# look up seats. The election timeouts are 1.5 to 3 seconds, so that you can watch.
 # **Predict** each result before you click.
 #
 # 1. **Write** seat C12, and **Kill** the leader. How long do the sales stop? Can you **Read** C12 from the new leader?
@@ -628,9 +631,20 @@ operate("lab13", Store)
 # %% [markdown]
 # ## Task 4 · Log compaction
 #
+# A log that only grows eventually fills the disk, and it takes longer and longer to replay after a restart. With **log
+# compaction**, a node saves a *snapshot* of its state and discards the entries that the snapshot covers. If a follower
+# needs entries that the leader has discarded, the leader sends its snapshot instead.
+#
 # Write the `CompactStore`, which extends your `Store`. When its log holds more than `self.MOST_ENTRIES` applied
-# entries, it replaces them with a snapshot. A leader sends `InstallSnapshot` to a follower that needs discarded
-# entries. You will again have to override methods of the earlier classes.
+# entries, it replaces them with a snapshot. The checks vary that setting, which can be as low as 1. You will again have
+# to override methods of the earlier classes.
+#
+# | Name | Description |
+# |---|---|
+# | `InstallSnapshot(term, last_included_index, last_included_term, state)` | The leader's snapshot, which covers the log up to this entry. The reply is an `AppendReply`. |
+# | `log.compact(index, term, state)` | Return a new log in which a snapshot of `state` replaces the entries up to `index`. Later entries are kept only if the log has an entry with this index and term. |
+# | `log.start`, `log.start_term` | The index and the term of the last entry that the snapshot covers, or 0 without a snapshot. `log.term_at(log.start)` returns `log.start_term`. |
+# | `log.state` | A copy of the snapshot's state. It is stored as JSON, so tuples come back as lists. |
 #
 # <!-- steps of CompactStore -->
 #

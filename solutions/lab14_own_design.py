@@ -25,27 +25,29 @@ moving_shard()
 # | `Get(client, number, key)` | Read the key. |
 # | `Put(client, number, key, value)` | Set the key to `value`. |
 # | `CompareAndSet(client, number, key, expected, value)` | Set the key to `value` only if its value is `expected`. `expected=None` means that the key has no value. |
-# | `Move(client, number, shard, target)` | Give the shard to the group `target` (task 3 only). |
-# | `Reply(value)` | The request has been executed. `value` is what the key had **just before**, or `None` if it had none. For `Move`, it is ignored. |
+# | `Reply(value)` | The request has been executed. `value` is what the key had **just before**, or `None` if it had none. |
 # | `Redirect()` | The client should try another node. The request may still be executed. |
 #
 # Keys and values may be any strings, including the empty one. Each attempt at a request has its own address, a string
 # that your handler receives as the sender. Any node may respond to it or stay silent, and only the first response
 # counts. A run has at most 100 keys and a few dozen clients.
 #
-# Your classes extend `Replica`, a `Node`. Besides `self.id`, `self.send(to, message)`, `self.storage`,
-# `self.set_timer(timer, after)`, `self.cancel_timer(timer)`, `self.now()` and `self.random`, it has these names:
+# Your classes extend `Replica`, a `Node` with these additional names:
 #
 # | Name | Description |
 # |---|---|
 # | `self.members` | This node's replica group, including itself. In tasks 1 and 2, these are all nodes. Use it instead of `self.peers` and `self.broadcast`, which span all groups in task 3. |
-# | `self.group`, `self.groups` | This node's group name, and a dict of each group's members. |
-# | `self.initial_owner(shard)` | The name of the shard's first owner. |
 # | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | Suggested times: `(0.3, 0.6)` and `0.1` seconds. You may change or ignore them. |
 # | `self.MOST_ENTRIES` | We suggest compacting a log that has more executed commands than this. The default is 20, and the checks lower it as far as 1. |
 #
-# Messages subclass `Message` with annotated fields, and timers subclass `Timer`. Their handlers are
-# called as `handler(self, message, sender)` and `handler(self, timer)`.
+# <details><summary>What every node can do</summary>
+#
+# A node has `self.id`, `self.send(to, message)`, `self.storage`, `self.set_timer(timer, after)`,
+# `self.cancel_timer(timer)`, `self.now()` and `self.random`. Handlers are called as `handler(self, message, sender)`
+# and `handler(self, timer)`.
+# </details>
+#
+# Messages subclass `Message` with annotated fields, and timers subclass `Timer`.
 # Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in the introductory lab (lab00). You may
 # import `Log` from lab13, but define your own `Entry` and `AppendEntries`, because that lab's hold its own requests.
 #
@@ -100,7 +102,7 @@ from ds101.labs.lab14 import (
 #
 # Run the check after each step.
 #
-# <!-- steps of Store -->
+# <!-- steps of Store, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
@@ -521,7 +523,7 @@ check("lab14", Store, seed=seed, size=size)
 # %% [markdown]
 # ## Experiment: run your store
 #
-# After the check, run this cell or `ds101 run lab14`. **Predict** each result.
+# Run the next cell or `ds101 run lab14`. **Predict** each result.
 #
 # 1. Write C12, and kill the node that replied. Can you read C12 elsewhere?
 # 2. Cut off two running nodes. Which side accepts writes?
@@ -688,6 +690,12 @@ check("lab14", FastStore, seed=seed, size=size)
 # `a3`, `b1` to `b3`, and possibly `d1` to `d3`. The keys are divided into `SHARDS` shards, and `shard_of` returns the
 # shard of a key or a request. Each shard has one owner at a time, which a `Move` changes. Clients do not know the
 # owners, so any request may reach any node.
+#
+# | Name | Description |
+# |---|---|
+# | `Move(client, number, shard, target)` | Give the shard to the group `target`. The value of this request's `Reply` is ignored. |
+# | `self.group`, `self.groups` | This node's group name, and a dict of each group's members. |
+# | `self.initial_owner(shard)` | The name of the shard's first owner. |
 #
 # <!-- steps of ShardedStore -->
 #

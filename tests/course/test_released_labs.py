@@ -4,6 +4,7 @@ import ast
 import json
 import re
 from functools import cache
+from itertools import takewhile
 
 import lab_notebooks
 import pytest
@@ -11,6 +12,9 @@ from lab_notebooks import LABS, WITH_TASKS, has_role, solution
 
 ANSWERS = re.compile(r"BEGIN SOLUTION|END SOLUTION|HIDDEN TESTS")
 WRAPPED_SUMMARY = re.compile(r'^( +"""[^"\n]+)\n +', re.MULTILINE)
+FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", re.DOTALL)
+MAX_WORDS_BEFORE_ANSWER = 1500
+WARM_UP_ALLOWANCE = {"lab02": 200}  # Students write ungraded code there before the first answer.
 MAX_COLUMNS = 79  # The editor beside the workbench's panel wraps at about 82.
 
 released = cache(lab_notebooks.released)
@@ -60,6 +64,15 @@ def test_a_lab_has_the_standard_structure(lab: str) -> None:
     tasks = re.findall(r"^## Task \d", text, re.MULTILINE)
     assert len(tasks) <= 4
     assert text.count("<summary>Hint") == 3 * len(tasks)
+
+
+@pytest.mark.parametrize("lab", WITH_TASKS)
+def test_the_text_before_the_first_answer_is_short_and_states_the_system_model(lab: str) -> None:
+    cells = takewhile(lambda cell: not has_role(cell, "solution"), released(lab).cells)
+    text = "\n".join(cell.source for cell in cells if cell.cell_type == "markdown")
+    visible = FOLD.sub(r"\1", text)
+    assert "System model" in visible
+    assert len(visible.split()) <= MAX_WORDS_BEFORE_ANSWER + WARM_UP_ALLOWANCE.get(lab, 0)
 
 
 @pytest.mark.parametrize("lab", LABS)

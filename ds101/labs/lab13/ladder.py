@@ -138,7 +138,7 @@ def votes(example: Example) -> None:
     """Vote once per term.
 
     Adapt `start` and `consider` from your `Voter` in lab12, and add its helper `see`, which adopts a higher term. A new
-    node begins in term 0, with an empty `Log()` and a commit index of 0.
+    node begins in term 0, with an empty `Log()`.
     """
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 0, 0))
@@ -374,7 +374,8 @@ def wins(example: Example) -> None:
     """Become leader with a majority.
 
     Adapt `count` from lab12. Set each follower's next index to your last index plus one, and its match index to 0. Send
-    each an `AppendEntries` at once, with your commit index as `leader_commit`.
+    each an `AppendEntries` at once, with your commit index as `leader_commit`. Initialize the commit index to 0 in your
+    `Follower`.
     """
     _win(example)
     example.begin(partial(_cast, "Leader", [_Quiet] * 3))

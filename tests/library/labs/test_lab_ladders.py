@@ -15,7 +15,7 @@ from ds101.labs.loading.submission import parts_in
 from ds101.labs.reports.text_layout import ladder_text
 from ds101.labs.specification import find_lab
 
-MAX_OPENING_LINES = 12  # This includes the heading and blank lines.
+MAX_OPENING_WORDS = 1000  # This includes the task's own explanation, worked example and API.
 # The steps of lab01 run the solution in other processes.
 LABS = [pytest.param(lab, marks=pytest.mark.subprocess if lab == "lab01" else ()) for lab in WITH_TASKS]
 
@@ -34,14 +34,15 @@ def assert_complete(name, parts, label):
 @pytest.mark.parametrize("name", WITH_TASKS)
 def test_every_task_opens_briefly_and_lists_the_steps_of_its_ladder(name):
     lab = find_lab(name)
-    descriptions = [cell.source for cell in released(name).cells if re.match(r"## Task \d", cell.source)]
+    text = "\n".join(cell.source for cell in released(name).cells if cell.cell_type == "markdown")
+    descriptions = [section for section in text.split("\n## ") if re.match(r"Task \d", section)]
     assert [lab.task_number(ladder.part) for ladder in lab.ladders] == list(range(1, len(descriptions) + 1))
     assert lab.task_number(lab.parts[-1]) == len(descriptions)
     for description, ladder in zip(descriptions, lab.ladders, strict=True):
         assert len(ladder.steps) >= (5 if name == "lab14" else 2)
         opening, steps, _ = description.partition(f"1. **{ladder.steps[0].title}.**")
         assert steps
-        assert len(opening.strip().splitlines()) <= MAX_OPENING_LINES
+        assert len(opening.split()) <= MAX_OPENING_WORDS
 
 
 @pytest.mark.in_make_test("lab02", "lab05", "lab06", "lab09")
