@@ -63,6 +63,9 @@ class ClusterSource:
     def advance(self, ahead: Seconds) -> None:
         """Do nothing: a cluster advances in wall-clock time."""
 
+    def advance_to(self, when: Seconds) -> None:
+        """Do nothing: a cluster advances in wall-clock time."""
+
     def poll(self) -> tuple[list[Event], Mapping[str, Any]]:
         received, self._batches_read = self._engine.since(self._batches_read)
         events = sorted([*self._unsettled, *received], key=lambda event: event.at)

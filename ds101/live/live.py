@@ -61,8 +61,9 @@ class Live:
         Args:
             request: `first` is the number of rows that the page already has, and `branch` is the branch that they
                 belong to. The request may also contain one of `call`, a method name followed by its arguments,
-                `ahead`, the number of seconds to advance beyond the next event, and `reset`. With `call`, `row` is the
-                earlier row after which to make the call. A message may be given as the row of its send event.
+                `ahead`, the number of seconds to advance beyond the next event, `until`, the time to advance to, and
+                `reset`. With `call`, `row` is the earlier row after which to make the call. A message may be given as
+                the row of its send event.
 
         Returns:
             The result of `updates_since`, along with `problem`, an error message or an empty string, and `acted`,
@@ -80,6 +81,8 @@ class Live:
                     self._call(request["call"], request.get("row"))
                 elif "ahead" in request:
                     self._source.advance(float(request["ahead"]))
+                elif "until" in request:
+                    self._source.advance_to(float(request["until"]))
             except Ds101Error as error:
                 problem = str(error)
             updates = self.updates_since(int(request["first"]) if branch == self._source.branch else 0)
@@ -127,9 +130,11 @@ class Live:
         if self._branch != self._source.branch:
             self._tape = TapeWriter(self._source.world.nodes, self._fields)
             self._branch, first = self._source.branch, 0
-        if len(self._tape.events) > MAX_ROWS and pending.get("real"):
-            self._tape, first = self._tape.restarted(), 0
-        self._tape.add(events)
+        # After a view has rested, a cluster may have more new events than one tape can hold.
+        for start in range(0, len(events) or 1, MAX_ROWS):
+            if len(self._tape.events) > MAX_ROWS and pending.get("real"):
+                self._tape, first = self._tape.restarted(), 0
+            self._tape.add(events[start : start + MAX_ROWS])
         first = min(first, len(self._tape.events))
         status = {**pending, "air": self._tape.in_flight(pending["air"]), "first": first, "script": str(self.script)}
         return {**self._tape.rows(first=first), **status, "branch": self._branch}

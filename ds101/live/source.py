@@ -50,6 +50,9 @@ class Source(Protocol):
     def advance(self, ahead: Seconds) -> None:
         """Advance time to the next event, and then by another `ahead` seconds."""
 
+    def advance_to(self, when: Seconds) -> None:
+        """Advance time to `when`, unless that time has passed."""
+
     def poll(self) -> tuple[list[Event], Mapping[str, Any]]:
         """Return the events since the last call, and a description of what is pending.
 

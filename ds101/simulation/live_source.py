@@ -91,6 +91,12 @@ class SimulationSource:
         if next_at < inf:
             self.world.wait(next_tick(next_at + min(ahead, MAX_AHEAD_SECONDS)) - self.now())
 
+    def advance_to(self, when: Seconds) -> None:
+        """Catch up with a moment of the preview."""
+        remaining = next_tick(min(when, MAX_PREVIEW_SECONDS)) - self.now()
+        if remaining > 0:
+            self.world.wait(remaining)
+
     def poll(self) -> tuple[list[Event], Mapping[str, Any]]:
         with self._engine.lock:
             if self._branch_read != self.branch:

@@ -26,12 +26,11 @@ function sanitize(html) {
   return fragment;
 }
 
-// Clicks a node of the live view as soon as the view has drawn it.
-function openMenu(name, framesLeft = 600) {
-  const nodes = document.querySelector(".ds101-player")?.view?.overlay?.querySelectorAll(".node") ?? [];
-  const node = [...nodes].find(({ title }) => title.split(/[,: ]/)[0] === name);
-  if (node) node.click();
-  else if (framesLeft) requestAnimationFrame(() => openMenu(name, framesLeft - 1));
+// Moves the live view to the recording's place, as soon as the viewer has started.
+function continueAt(place, framesLeft = 600) {
+  const live = document.querySelector(".ds101-player")?.view?.live;
+  if (live) live.continueAt(place);
+  else if (framesLeft) requestAnimationFrame(() => continueAt(place, framesLeft - 1));
 }
 
 globalThis.begin = (port, { html, viewers, theme }) => {
@@ -74,11 +73,11 @@ globalThis.begin = (port, { html, viewers, theme }) => {
       );
     },
     // Repeats what the user did in the recorded output that this one replaces.
-    repeat({ request, node, hasFocus }) {
+    repeat({ request, place, hasFocus }) {
       if (request && hasFocus) document.querySelector("button:enabled")?.focus({ preventScroll: true });
       const ident = document.querySelector(".ds101-widget")?.dataset.live;
       if (request && ident) port.postMessage({ ident, content: JSON.stringify(request) });
-      if (node) openMenu(node);
+      if (place) continueAt(place);
     },
     closed() {
       emit("ds101:closed");

@@ -13,6 +13,7 @@ import { reveal } from "./reveal.js";
 
 // Recorded outputs whose controls need Python: live views, and the buttons that partition a network.
 const NEEDS_PYTHON = ".ds101-player[data-live], .ds101-widget:has(button[data-say])";
+const MESSAGE_RADIUS = 14; // A click may miss a message by this many pixels, as in a live view.
 
 const page = JSON.parse(document.getElementById("ds101-chapter").textContent);
 const hosts = document.querySelectorAll("div.cell.tag_runnable, div.cell.tag_recorded, div.cell.tag_question");
@@ -115,7 +116,7 @@ function awaitAction(cell, index, recording) {
     return;
   }
   // An animation plays without Python, so only a click in its picture starts the download.
-  const textContent = "This is a recording. Click a node or press Run to make it live.";
+  const textContent = "This is a recording. Click a node or a message, or press Run, to make it live.";
   recording.before(element("p", { className: "ds101-recording-note", textContent }));
   let click;
   const remember = (event) => {
@@ -124,16 +125,29 @@ function awaitAction(cell, index, recording) {
   recording.addEventListener("click", remember, { capture: true });
   recording.addEventListener("ds101-needs-kernel", (event) => {
     event.preventDefault();
-    makeLive({ node: nodeAt(recording.view, click) });
+    recording.view.pause();
+    makeLive({ place: placeOf(recording.view, click) });
   });
 }
 
-// Returns the name of the node that a click in an animation hit, if it hit one.
-function nodeAt({ canvas, positions }, { clientX, clientY }) {
+// Describes where an animation is and what was clicked, so that the live view can continue from there.
+function placeOf(view, click) {
+  const { run, viewpoint } = view;
+  const time = Math.min(view.time, run.shown.at(-1)); // A recording's clock stops at its last event.
+  return { time, clock: run.clockAt(time), slow: run.slow, viewpoint, target: targetAt(view, click) };
+}
+
+// Returns the send row of the message that a click in an animation hit, or else the name of the node, if it hit one.
+function targetAt({ canvas, positions, run, time, row }, { clientX, clientY }) {
   const { left, top } = canvas.getBoundingClientRect();
+  const distanceTo = ({ x, y }) => Math.hypot(clientX - left - x, clientY - top - y);
+  const [message] = run
+    .inFlightAt(time, row)
+    .filter((flight) => flight.row > row && distanceTo(flight) <= MESSAGE_RADIUS)
+    .sort((a, b) => distanceTo(a) - distanceTo(b));
   const isHit = ({ x, y, width, height }) =>
     Math.abs(clientX - left - x) <= width / 2 && Math.abs(clientY - top - y) <= height / 2;
-  return Object.keys(positions).find((name) => isHit(positions[name]));
+  return message?.sent ?? Object.keys(positions).find((name) => isHit(positions[name]));
 }
 
 function showDraft(cell, text, status) {

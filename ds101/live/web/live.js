@@ -9,6 +9,7 @@ import { startPlayers as startViews } from "./view.js";
 const BUSY_MS = 700; // After this long without a reply, the view explains that the kernel is busy.
 const CONNECT_MS = 3000; // After this long without a link, a view in a notebook explains that it is a recording.
 const BATCH_SECONDS = 0.03; // The playback time that one request covers. Events this close together look simultaneous.
+const ROUNDING_SECONDS = 1e-6; // A tape rounds its times, so an event may be this much later than its row says.
 const PLAYING_POLL_MS = 100,
   PAUSED_POLL_MS = 500; // How often a cluster is polled for new events.
 const MAX_LAG = 4,
@@ -110,6 +111,32 @@ class Live {
     return true;
   }
 
+  // Pauses where a recording of this run was, and opens the menu of `target`, a node's name or a message's send row.
+  continueAt(place) {
+    const { view } = this;
+    view.stopAutoplay?.();
+    view.pause();
+    if (this.pending) {
+      this.callback = () => this.continueAt(place);
+      return;
+    }
+    this.callback = () => {
+      view.viewpoint = view.viewpointMenu.value = place.viewpoint;
+      view.speedMenu.value = place.slow;
+      view.setSpeed(place.slow);
+      view.goTo(place.time);
+      view.buttons.get(place.target)?.click();
+    };
+    this.request({ until: place.clock + ROUNDING_SECONDS });
+  }
+
+  schedulePoll() {
+    clearTimeout(this.poll);
+    if (!this.real || this.closed || this.view.isResting) return;
+    const delay = this.view.playing ? PLAYING_POLL_MS : PAUSED_POLL_MS;
+    this.poll = setTimeout(() => this.pending || this.request({}), delay);
+  }
+
   onUpdate(update) {
     const { view, callback } = this;
     if (!view.host.isConnected) return this.link.off("msg:custom", this.listener);
@@ -127,9 +154,7 @@ class Live {
     else view.run.add(update);
     this.real = update.real;
     this.branch = update.branch;
-    clearTimeout(this.poll);
-    if (update.real)
-      this.poll = setTimeout(() => this.pending || this.request({}), view.playing ? PLAYING_POLL_MS : PAUSED_POLL_MS);
+    this.schedulePoll();
     const { run } = view;
     Object.assign(run, { air: update.air, next: update.next });
     run.setSpeed(run.slow);

@@ -48,6 +48,9 @@ def test_faults_can_be_injected_into_a_live_election_and_its_script_reproduces_t
     page.get_by_role("menuitem", name="Crash").click()
     player.locator(".node[title^='n5, crashed']").wait_for()
     play.click()
+    page.locator(".lm-DockPanel-tabBar .lm-TabBar-addButton").click()  # A launcher covers the notebook.
+    page.wait_for_function(f"{VIEW}.view.isResting")
+    page.get_by_role("tab", name="live.ipynb").click()
     page.wait_for_function(LED_BY, arg=["n1", "n4"])
     play.click()
 

@@ -148,6 +148,18 @@ def test_the_reply_to_an_action_on_a_cluster_contains_its_event() -> None:
             assert call[0] in page.request(call=call)["tables"]["kind"]
 
 
+@pytest.mark.cluster
+def test_a_cluster_view_catches_up_on_more_events_than_a_tape_holds(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ds101.live.live.MAX_ROWS", 10)
+    monkeypatch.setattr("ds101.live.trace_columns.MAX_EVENTS", 40)
+    with Cluster(Bully, n=2) as world:
+        live = world.live()
+        world.wait_until(lambda: sum(event.kind == "send" for event in world.trace) > 40)
+        update = live.handle_request({"first": 0, "call": ["crash", "n2"]})
+    assert "crash" in update["tables"]["kind"]
+    assert update["left"] == 0
+
+
 def test_a_view_that_starts_over_keeps_only_the_partitions_that_have_not_healed() -> None:
     page = Page(Simulation(Bully, n=3))
     for call in (["partition", ["n1"], ["n2"]], ["heal"], ["partition", ["n1"], ["n3"]]):

@@ -8,7 +8,7 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from ds101 import Simulation
+from ds101 import Cluster, Simulation
 from ds101.examples import Bully
 from ds101.live import Player
 
@@ -25,7 +25,7 @@ globalThis.ds101 = {claim: () => ({
 
 @pytest.fixture
 def opened(offline_page: Callable[..., Page]) -> Callable[..., Page]:
-    def open_page(world: Simulation, **options: object) -> Page:
+    def open_page(world: Simulation | Cluster, **options: object) -> Page:
         live = world.live()
         kernel = {"handleRequest": lambda request: json.dumps(live.handle_request(json.loads(request)))}
         page = offline_page(KERNEL + Player(world.trace).html(live="here"), kernel, **options)
@@ -159,6 +159,32 @@ def test_a_line_that_is_drawn_in_the_past_partitions_the_network_at_that_step(op
     page.mouse.up()
     page.get_by_text("The run now continues from this step").wait_for()
     assert (world.now, world.trace.events[-1].kind) == (0, "partition")
+
+
+@pytest.mark.parametrize("runtime", [Simulation, pytest.param(Cluster, marks=pytest.mark.cluster)])
+def test_a_view_rests_while_it_is_out_of_sight(opened: Callable[..., Page], runtime: type[Simulation]) -> None:
+    ways_to_hide = [
+        "(hide) => { document.body.style.paddingBottom = '300vh'; scrollTo(0, hide ? 2 * innerHeight : 0) }",
+        "(hide) => { document.body.hidden = hide }",
+        """(hide) => {
+            Object.defineProperty(document, "hidden", {value: hide, configurable: true});
+            document.dispatchEvent(new Event("visibilitychange"));
+        }""",
+    ]
+    progress = f"[{VIEW}.time, {VIEW}.run.count, {VIEW}.live.pending]"
+    with runtime(Bully, n=2) as world:
+        page = opened(world)
+        page.clock.install()
+        page.get_by_role("button", name="Play").click()
+        for set_hidden in ways_to_hide:
+            page.evaluate(set_hidden, True)
+            page.wait_for_function(f"{VIEW}.isResting && !{VIEW}.live.pending")
+            time, rows, _ = page.evaluate(progress)
+            page.clock.run_for(2000)
+            assert page.evaluate(progress) == [time, rows, False]
+            page.evaluate(set_hidden, False)
+            page.wait_for_function(f"{VIEW}.time !== {time} && {VIEW}.run.count !== {rows}")
+        page.close()
 
 
 def test_a_view_without_a_kernel_answers_a_click_by_asking_for_a_rerun(offline_page: Callable[..., Page]) -> None:
