@@ -552,9 +552,12 @@ def test_an_invalid_receiver_or_message_is_rejected_by_send():
     assert error_from(lambda: encode_for_sending("n1", Ping, ("n1",))) == (
         "Ping is a class. Send an instance of it, as in Ping(...)."
     )
-    for address in (None, 3, ["n1"], "ada", "ada.", ".7", ""):
+    for address in (None, 3, ["n1"], "ada.", ".7", ""):
         error = error_from(lambda address=address: encode_for_sending(address, Ping(), ("n1",)))
         assert error.startswith(f"send({address!r}, ...) has an unknown receiver.")
+    for name in ("ada", "c1", "buyer_2"):
+        error = error_from(lambda name=name: encode_for_sending(name, Ping(), ("n1",)))
+        assert f"has its own address, such as '{name}.1'. Reply to the `sender`" in error
     assert encode_for_sending("ada.7", Ping(), ("n1",)).to == "ada.7"
 
 

@@ -349,8 +349,9 @@ def test_an_api_error_inside_a_handler_names_the_students_line():
 
     with Cluster(Sends) as world:
         assert re.fullmatch(
-            r"n1 crashed with Mistake: send\('nobody', \.\.\.\) has an unknown receiver\. "
-            r"Use a node \(n1\) or the sender of a message\. "
+            r"n1 crashed with Mistake: send\('nobody', \.\.\.\) needs a node \(n1\) or the address of a call\. "
+            r"If nobody is a client, each of its calls has its own address, such as 'nobody\.1'\. "
+            r"Reply to the `sender` of its request\. "
             rf"It happened in {HERE}\d+, in echo:  self\.send\(\"nobody\", request\)",
             error_from(lambda: world.call("n1", Echo()), NodeError),
         )
