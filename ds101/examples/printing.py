@@ -228,7 +228,7 @@ def speedup_curve(speedup: Mapping[float, float]) -> Picture:
 def time_orders(
     order: Callable[[int], object], runs: int = 3, summary: Callable[[list[float]], float] = min
 ) -> dict[int, float]:
-    """Return the seconds that an order takes with 1, 2, 4 and 8 workers.
+    """Return the seconds that an order takes with 1, 2, 4 and 8 workers, and print the progress meanwhile.
 
     Args:
         order: A function that completes the order with the given number of workers.
@@ -237,11 +237,16 @@ def time_orders(
             exaggerate it, because a short run is more likely than a long one to escape every disturbance.
     """
     durations: dict[int, list[float]] = {workers: [] for workers in (1, 2, 4, 8)}
-    # The sizes take turns, so that a change in the computer's speed affects all of them alike.
-    for workers in runs * list(durations):
-        began = perf_counter()
-        order(workers)
-        durations[workers].append(perf_counter() - began)
+    print("Progress:", end="", flush=True)
+    for run in range(1, runs + 1):
+        # The sizes take turns, so that a change in the computer's speed affects all of them alike.
+        for workers, seconds in durations.items():
+            began = perf_counter()
+            order(workers)
+            seconds.append(perf_counter() - began)
+        if 10 * run // runs > 10 * (run - 1) // runs:  # Another tenth is complete.
+            print(f" {run / runs:.0%}", end="", flush=True)
+    print()
     return {workers: summary(seconds) for workers, seconds in durations.items()}
 
 

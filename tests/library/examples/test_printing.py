@@ -53,3 +53,10 @@ def test_the_predicted_speedup_stops_growing_at_the_number_of_cores(
     monkeypatch.setattr("ds101.processes.capacity.capacity", lambda: SimpleNamespace(cores=cores))
     rows = [" ".join(row.split()) for row in measured_speedup({1: 3.0, 2: 2.0, 8: 4.0}).text]
     assert rows == ["workers 1 2 8", "Amdahl's law 1 1.67 3.33", *limits, "measured 1 1.5 0.75"]
+
+
+def test_timing_shows_its_progress_before_it_ends(capsys):
+    printed = []
+    time_orders(lambda _: printed.append(capsys.readouterr().out), runs=60)
+    assert "".join(printed) == "Progress: 10% 20% 30% 40% 50% 60% 70% 80% 90%"
+    assert capsys.readouterr().out == " 100%\n"
