@@ -15,6 +15,9 @@ OPTIONAL_PREFIX = "Optional: "
 NOTE_TAG = "afternoon-note"  # This marks the generated cell at the end of a stop.
 # Fenced code is matched too, so that a comment in it is not taken for a heading.
 FENCE_OR_HEADING = re.compile(r"^(`{3,}|~{3,})(?s:.*?)^\1|^(?P<level>#{1,6}) +(?P<title>.*)", re.M)
+# Chapter 11 had its stop near its end until release 1.3.0. These are the stop's headings then and now.
+FORMER_LAST_STOP = ("Making the decision", "Your turn: survive a partition")
+LAST_STOP = ("", "One process against four")
 
 Cell = TypeVar("Cell", bound=Mapping[str, Any])
 
@@ -41,6 +44,16 @@ def headings(cells: Sequence[Cell]) -> Iterator[Heading]:
             for match in FENCE_OR_HEADING.finditer("".join(cell["source"])):
                 if match["level"]:
                     yield Heading(match["title"].strip(), len(match["level"]), Position(index, match.start()))
+
+
+def located(cells: Sequence[Cell], stop: Stop) -> Stop:
+    """Return a stop as this copy of its chapter has it, because the copy and the map may be from different releases."""
+    positions = {heading.title: heading.position for heading in headings(cells)}
+    decision = positions.get(FORMER_LAST_STOP[0])
+    experiment = positions.get(LAST_STOP[1])
+    if decision and experiment and (stop.start, stop.before) in (FORMER_LAST_STOP, LAST_STOP):
+        return Stop(stop.minutes, *(LAST_STOP if decision < experiment else FORMER_LAST_STOP))
+    return stop
 
 
 def bounds(cells: Sequence[Cell], stop: Stop) -> tuple[Position, Position]:

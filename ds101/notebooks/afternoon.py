@@ -13,8 +13,9 @@ from nbformat import NotebookNode
 from nbformat.v4 import new_markdown_cell
 
 from ds101.course_map import FILE, Stop, Unit, afternoon_path, weekend_path
-from ds101.sections import NOTE_TAG, Position, bounds, headings
+from ds101.sections import NOTE_TAG, Position, bounds, headings, located
 
+LAB_ADVICE = " The button on the home page now leads to your first lab."
 HEADER_NOTE = re.compile(r"\n\n> On the \*\*afternoon path\*\*, read .*")
 # A break introduces the sections that follow it, so it is not part of a stop that ends there.
 CLOSING_BREAK = re.compile(r"^> \*\*This is a good place for a break\..*\s*\Z", re.M)
@@ -41,10 +42,10 @@ def with_notes(cells: list[NotebookNode], unit: Unit, units: Mapping[str, Unit])
 
     header, *body = (cell for cell in cells if not is_note(cell))
     if header.cell_type == "markdown":
-        header = _with_text(header, HEADER_NOTE.sub("", "".join(header.source)) + _header_note(unit))
+        header = _with_text(header, HEADER_NOTE.sub("", "".join(header.source)) + _header_note(unit, cells))
     cells = [header, *body]
     for stop in unit.afternoon:
-        _, end = bounds(cells, stop)
+        _, end = bounds(cells, located(cells, stop))
         note = new_markdown_cell(_note(unit, stop, units), metadata={"tags": [NOTE_TAG]})  # type: ignore[no-untyped-call]
         _insert(cells, min(end, Position(len(cells) - 1)), note)
     return cells
@@ -68,8 +69,9 @@ def _with_text(cell: NotebookNode, text: str) -> NotebookNode:
     return cell
 
 
-def _header_note(unit: Unit) -> str:
-    ranges = [f"{_linked_extent(unit, stop)} (about {stop.duration})" for stop in unit.afternoon if stop.extent]
+def _header_note(unit: Unit, cells: list[NotebookNode]) -> str:
+    stops = (located(cells, stop) for stop in unit.afternoon)
+    ranges = [f"{_linked_extent(unit, stop)} (about {stop.duration})" for stop in stops if stop.extent]
     if not ranges:
         return ""
     return (
@@ -86,7 +88,7 @@ def _note(unit: Unit, stop: Stop, units: Mapping[str, Unit]) -> str:
     path = afternoon_path(units)
     number = path.index((unit, stop)) + 1
     if number == len(path):
-        text = f"**The afternoon path is complete.** Congratulations!{_way_onward(units)}"
+        text = f"**The afternoon path is complete.** Congratulations!{_lab_advice(units)}{_way_onward(units)}"
     else:
         chapter, following = path[number]
         label = f"{chapter.label} · {following.start or chapter.title}"
@@ -95,6 +97,10 @@ def _note(unit: Unit, stop: Stop, units: Mapping[str, Unit]) -> str:
             f"[{label}]({chapter.name}.ipynb{following.fragment}) (about {following.duration})."
         )
     return f"> {text}" + ("\n>\n> If you are on a longer path, keep reading below." if stop.before else "")
+
+
+def _lab_advice(units: Mapping[str, Unit]) -> str:
+    return LAB_ADVICE if any(unit.is_lab for unit in units.values()) else ""
 
 
 def _way_onward(units: Mapping[str, Unit]) -> str:

@@ -17,7 +17,7 @@ from urllib.parse import quote
 from ds101.labs.loading.source_cells import files_needed_by
 from ds101.labs.reports.standing import folder_advice
 from ds101.student_copy.next_task import next_task_cell
-from ds101.student_copy.paths import AFTERNOON, DATES_FILE, PATH_NAMES, Journey, read_journey
+from ds101.student_copy.paths import AFTERNOON, DATES_FILE, FULL, PATH_NAMES, Journey, read_journey
 from ds101.student_copy.progress import Part
 
 PATH_URL = "ds101/path"
@@ -25,6 +25,7 @@ DUE_DATE = re.compile(r"- \*\*(.+?)\*\*: (.*)")
 BUTTON_STYLE = "display: inline-block; padding: 12px 20px; border-radius: 6px; background-color: #1565c0; color: white"
 ASSIGNMENT_LIST = "*Nbgrader → Assignment List*"
 GUIDES = ("docs/students.md", "README.md")  # A bundle has the student guide in its README.
+PUZZLE_CHAPTERS = ("04", "07", "08", "09")
 GUIDE_SECTION = "Submitting a lab"
 
 
@@ -53,6 +54,7 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
         "# Distributed systems: your course",
         _continue_link(journey, folder),
         journey.summary,
+        *_puzzles(journey, folder),
         *_glossary_link(folder, chapters),
         *_path_choice(journey, base_url),
         *_due_dates(journey, folder),
@@ -75,16 +77,31 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
 
 def _continue_link(journey: Journey, folder: Path) -> str:
     if not (part := journey.upcoming):
-        return f"**You have completed {PATH_NAMES[journey.path]}.**" if journey.parts else "There are no notebooks yet."
+        if not journey.parts:
+            return "There are no notebooks yet."
+        completed = f"**You have completed {PATH_NAMES[journey.path]}.**"
+        return f"{completed}\n\n{_button('Continue with', journey.onward, folder)}" if journey.onward else completed
     if part.missing:
         return f"**{_as_text(_label(part))}:** {part.missing}"
     verb = "Continue with" if any(part.saved_at for part in journey.parts) else "Start with"
+    return _button(verb, part, folder)
+
+
+def _button(verb: str, part: Part, folder: Path) -> str:
     label = f"{verb} {_as_text(_label(part))} →"
     address = _address(part, folder)
     if cell := next_task_cell(part):
         # JupyterLab does not find a heading's own anchor if it is not yet rendered, or if it has a "·".
         address += f"#cell-id={quote(cell, errors='replace')}"
     return f'<p><a href="{address}" style="{BUTTON_STYLE}"><big><b>{label}</b></big></a></p>'
+
+
+def _puzzles(journey: Journey, folder: Path) -> Iterator[str]:
+    """Point a student who has finished their path to the chapters with puzzles."""
+    chapters = [part for part in journey.paths[FULL] if part.name in PUZZLE_CHAPTERS]
+    if chapters and not journey.upcoming:
+        links = ", ".join(f"[{_as_text(part.title)}]({_address(part, folder)})" for part in chapters)
+        yield f"These chapters have **puzzles**, in which you play the network and break a protocol: {links}."
 
 
 def _glossary_link(folder: Path, chapters: str) -> Iterator[str]:

@@ -1,6 +1,7 @@
 """The stops of the afternoon path stand alone and lead to each other, in the repository and in a bundle."""
 
 import builtins
+import json
 import re
 import shutil
 import symtable
@@ -18,6 +19,7 @@ from ds101.course_map import FILE, afternoon_path, course_map
 from ds101.notebooks.afternoon import is_note
 from ds101.notebooks.convert import as_text, convert
 from ds101.sections import headings, required_code
+from ds101.student_copy.progress import progress
 
 UNITS = course_map(ROOT)
 PATH = afternoon_path(UNITS)
@@ -93,6 +95,33 @@ def test_a_stop_explains_an_essential_idea_before_it_ends(chapter, phrase):
     cells = takewhile(lambda cell: not is_note(cell), notebook_of(UNITS[chapter]).cells[1:])
     assert UNITS[chapter].afternoon
     assert any(phrase in cell.source for cell in cells)
+
+
+@pytest.mark.parametrize(
+    ("chapter", "first", "end", "is_done"),
+    [
+        ("07", "pass", "## Doing without a leader", True),
+        ("11", "## Making the decision", "## Your turn: survive a partition", True),
+        ("11", "pass", "## One process against four", False),
+    ],
+)
+def test_a_stop_in_a_notebook_of_release_1_3_keeps_its_progress(tmp_path, chapter, first, end, is_done):
+    write_map(tmp_path, MAP)
+    file = tmp_path / UNITS[chapter].path
+    outline = json.loads((ROOT / "tests/samples/chapter_outlines_1.3.0.json").read_bytes())[file.name]
+    cells = [{"cell_type": "markdown" if text.startswith("#") else "code", "source": text} for text in outline]
+    for cell in cells[outline.index(first) : outline.index(end)]:
+        cell |= {"execution_count": 1, "outputs": [{"text": "Solved"}]}
+    file.write_text(json.dumps({"cells": cells}), encoding="utf-8")
+    (stop,) = progress(tmp_path, "course")[0].stops
+    assert stop.is_done == is_done
+    assert stop.stop.fragment == {"07": "", "11": "#Making-the-decision"}[chapter]
+
+
+def test_the_last_stop_begins_at_the_top_and_ends_with_a_puzzle():
+    unit, stop = PATH[-1]
+    assert not stop.start
+    assert "play_level(" in required_code(notebook_of(unit).cells, unit, stop)[-1].source
 
 
 def test_a_note_comes_before_the_break_that_introduces_the_skipped_sections():

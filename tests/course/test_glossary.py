@@ -22,7 +22,7 @@ NOT_TERMS = """
     benefits, change both handlers, check my answers, common questions, compare, dedicated, drag the partition down,
     drop, embrace eventual consistency, explain, fix its handler, minimize network calls, monitor everything, predict,
     put, range, replace the marked line, run, try another, use idempotent operations, what ada sees,
-    write the three handlers,
+    write the three handlers, cut off, kill, rejoin, restart, stop,
 
     by its former name, designing data-intensive applications
 """

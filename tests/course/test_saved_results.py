@@ -18,7 +18,7 @@ NOTEBOOKS = {
     for path in sorted(ROOT.glob(pattern))
 }
 # The results of these cells depend on what the reader does. test_exercises.py covers the checks of exercises.
-INTERACTIVE = re.compile(r"\b(predict|quiz|practice|check_exercise|live|play_level|puzzle|two_stores)\(")
+INTERACTIVE = re.compile(r"\b(predict|quiz|practice|check_exercise|live|operate|play_level|puzzle|two_stores)\(")
 REAL_TIME = re.compile(r"\b(Cluster|Proxy|perf_counter|monotonic)\(")
 ONLY_A_DIAGRAM = re.compile(r"Trace\([^)]*\)")
 RANGE = re.compile(r"\{(-?[\d.]*?)\.\.(-?[\d.]*)\}")

@@ -77,6 +77,7 @@ def test_the_page_and_the_command_follow_the_chosen_path(folder, capsys):
     save(folder / "my-chapters/01-second.ipynb", 2)
     page = home_page(folder, "my-chapters")
     assert "You have completed the weekend path." in page
+    assert re.search(r"Continue with .*lab01", page)
     assert re.search(r"lab01.* 0 of \d+ points", page)
 
 

@@ -28,7 +28,10 @@ export function chosenPath() {
 // A lab's record is {scores, total}, with the latest score of each check.
 export function loadProgress(unit = unitAt(location)) {
   try {
-    return JSON.parse(localStorage.getItem(PREFIX + unit)) ?? {};
+    const record = JSON.parse(localStorage.getItem(PREFIX + unit)) ?? {};
+    // Until release 1.3.0, the stop in chapter 11 began at this heading.
+    record.stops &&= record.stops.map((start) => (start === "Making the decision" ? "" : start));
+    return record;
   } catch {
     return {};
   }

@@ -9,5 +9,7 @@
 - service.py     `Service`, which each lab extends in its `services` module
 - stores.py      the bases of the key-value stores, and the live check of linearizability
 - raft.py        the base of the services that show Raft's roles and logs
+- departure_board.py  the service of chapter 07
+- simulated_board.py  its substitute on the website
 - web/           the page
 """

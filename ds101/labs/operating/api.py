@@ -12,6 +12,7 @@ import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cache
+from importlib import import_module
 from typing import Any
 
 from ds101.errors import Mistake
@@ -25,6 +26,7 @@ from ds101.model.node import Node
 LEASE = 60.0  # The seconds for which a page receives summaries after its latest request.
 PUSH_INTERVAL = 0.25  # In seconds.
 EDITED = "{} has been edited, but this panel has its earlier code. Run the edited cell, and then this one."
+CHAPTER_SERVICES = {"07": "ds101.labs.operating.departure_board"}  # The module that declares each chapter's services.
 
 _outputs: dict[str, PanelOutput] = {}  # The newest output for each lab and class.
 
@@ -35,7 +37,7 @@ def operate(lab: str, *parts: type[Node], port: int = 0) -> PanelOutput:
     Make this call the last line of a cell. The processes start when the cell's output comes into view.
 
     Args:
-        lab: The lab's name, such as "lab13".
+        lab: The lab's name, such as "lab13", or "07" for the store of that chapter.
         *parts: The classes that the lab's notebook passes, or subclasses of them.
         port: The port for HTTP requests. By default, a free one is chosen.
 
@@ -61,7 +63,8 @@ def operate(lab: str, *parts: type[Node], port: int = 0) -> PanelOutput:
 
 
 def _service_for(lab: str, parts: Sequence[type[Node]]) -> type[Service]:
-    services = services_of(lab)
+    module = CHAPTER_SERVICES.get(str(lab))
+    services: Mapping[str, type[Service]] = import_module(module).SERVICES if module else services_of(lab)
     if parts and all(isinstance(part, type) and issubclass(part, Node) for part in parts):
         matches = [services[base.__name__] for base in parts[-1].__mro__ if base.__name__ in services]
         if len(set(services.values())) == 1:  # The class may then have any name, as lab00's broken copies do.

@@ -177,7 +177,7 @@ def test_the_animated_messages_are_those_of_the_latest_request():
     board.ask("Cem: read at n3")
     read = Hop("Read", "Cem", "n3", 0, is_lost=False)
     assert available.hops == [read, Hop("Gate A1", "n3", "Cem", 1, is_lost=False)]
-    assert consistent.hops == [read, Hop("PassedOn", "n3", "n1", 1, is_lost=True)]
+    assert consistent.hops == [read, Hop("Forward", "n3", "n1", 1, is_lost=True)]
     assert 'class="hop' not in board.move("n3")._form()
 
 

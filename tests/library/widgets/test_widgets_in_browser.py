@@ -136,8 +136,8 @@ def test_a_request_travels_to_the_partition_before_its_outcome_appears(opened: C
 def test_with_reduced_motion_a_lost_message_is_shown_where_it_stopped(opened: Callable[..., Page]) -> None:
     page = opened(two_stores().move("n3").ask("Cem: read at n3"), reduced_motion="reduce")
     assert page.locator(".hop").first.evaluate("hop => getComputedStyle(hop).animationName") == "none"
-    assert page.locator(".hop:visible").all_text_contents() == ["PassedOn"]
-    assert page.get_by_role("img", name="PassedOn from n3 to n1 was lost").is_visible()
+    assert page.locator(".hop:visible").all_text_contents() == ["Forward"]
+    assert page.get_by_role("img", name="Forward from n3 to n1 was lost").is_visible()
 
 
 def test_a_lost_message_never_covers_the_handle_of_the_partition(opened: Callable[..., Page]) -> None:

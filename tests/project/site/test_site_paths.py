@@ -42,6 +42,14 @@ def test_the_links_lead_through_the_afternoon_path_and_on_to_what_it_skipped(pag
     expect_link(front, "Continue the weekend path", "03")
 
 
+def test_a_last_stop_that_was_finished_in_release_1_3_stays_finished(page, site_url):
+    page.goto(site_url + "404.html")
+    record = '{"stops": ["Making the decision"]}'
+    page.evaluate("(record) => { localStorage['ds101-progress:11-should-you-distribute'] = record; }", record)
+    page.goto(site_url)
+    expect(page.locator(".stops a").last).to_contain_text("Finished")
+
+
 def test_a_returning_visitor_stays_on_their_path_until_they_choose_another(page, site_url):
     page.emulate_media(reduced_motion="reduce")
     page.goto(site_url + "404.html")

@@ -38,7 +38,9 @@ def take_chapter(page: Page, url: str) -> None:
             assert run(cell) == "Finished.", cell.inner_text()
             if cell.locator(".ds101-problem").count():
                 practice(cell)
-            if entry["check"]:
+            if "with_passengers(" in entry["source"]:  # This shows the answer at work, and gives no verdict.
+                expect(cell.frame_locator(".ds101-frame").locator(".ds101-player")).to_be_visible()
+            elif entry["check"]:
                 expect(cell.locator(".ds101-output")).to_contain_text(re.compile(r"\bSolved\b"))
     assert "Result: " not in page.locator("article").inner_text()
     assert page.locator(".ds101-outdated, .ds101-unfold").count() == 0
