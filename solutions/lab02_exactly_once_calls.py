@@ -132,14 +132,13 @@ check_warm_up(WarmUpClient, WarmUpServer)
 #
 # These nodes survive lost messages, but several problems remain. The server's dictionary grows forever, and a crash
 # erases it. The reader can mistake a delayed reply for the current one, and a passenger waits forever if the server
-# stays down. The rest of the lab solves these problems.
+# stays down.
 
 # %% [markdown]
 # ## Primer: making retries safe
 #
-# As [Chapter 04](../../course/04-when-calls-fail.ipynb) showed, a client that times out cannot tell whether its request
-# was lost, the reply was lost, or the server is slow or down. A client that never retries may lose the operation, and
-# one that retries until it gets a reply has at-least-once semantics. If the client retries *and* the server
+# Retries alone give at-least-once semantics, as [Chapter 04](../../course/04-when-calls-fail.ipynb) showed.
+# If the client retries *and* the server
 # deduplicates, then an operation never takes effect twice, and it has taken effect once whenever the client gets a
 # reply. This combination is known as **exactly-once semantics**. The name refers to the effect, since the messages may
 # still arrive any number of times.
@@ -230,9 +229,6 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # message.
 # </details>
 #
-# `check` uses model checking, simulation with injected faults, and real processes. Grading runs as many trials, with
-# another seed.
-#
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.
 #
@@ -264,17 +260,18 @@ from ds101.labs.lab02 import (
 # ## Task 1 · Deduplicate requests on the server
 #
 # Write `Server`, which charges each operation at most once, however often its request arrives and whenever the server
-# crashes. Use `request.client` to identify the client, and send your answer to `sender`. The messages' `incarnation`
-# field does not matter until Task 3.
+# crashes. Use `request.client` to identify the client, and send your answer to `sender`. Ignore the messages' optional
+# `incarnation` field until Task 3.
 #
-# Write one step at a time, and run the check after each. Its card shows what to write or fix next.
+# Write one step at a time, and run the check after each. It shows what to write or fix next.
 #
 # <!-- steps of Server, folded after 3 -->
 #
 # <details><summary>Exact rules</summary>
 #
 # The graded checks supply their own clients, which retry, cancel and send late duplicates, and they crash your server
-# at many different points.
+# at many different points. They use model checking, simulation with injected faults, and real processes. Grading runs
+# as many trials, with another seed.
 #
 # - Execute each operation at most once. Sequence numbers are positive and increase, but the first one that you see from
 #   a client need not be 1, and you may never see some of them.

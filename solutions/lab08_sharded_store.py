@@ -51,7 +51,7 @@ paid_twice()
 # - The network can lose, duplicate, reorder and delay messages, and it can be partitioned for any length of time. An
 #   old message can arrive after a restart, or after its shard has moved several times. Without faults, a message
 #   takes a small fraction of `RETRY_INTERVAL`, the time between retries. There are no Byzantine faults.
-# - Safety properties must hold at all times. The deadlines for liveness count from the last fault, delayed message or
+# - Safety properties must hold at all times. The later tasks' deadlines count from the last fault, delayed message or
 #   configuration change.
 
 # %% [markdown]
@@ -243,7 +243,7 @@ check("lab08", Controller, seed=seed, size=size)
 # |---|---|
 # | `self.RETRY_INTERVAL` | The time between retries, in seconds. |
 # | `self.OPENING_BALANCE` | The initial balance of every account. |
-# | `self.shard_of(account)` | The shard that an account belongs to. Outside a class, use `Bank.shard_of(account)`. |
+# | `self.shard_of(account)` | The shard that an account belongs to. Outside a class, use `ShardServer.shard_of(account)`. |
 # | `CONTROLLER` | The address of the controller. |
 # | `RetryDue()` | A timer for polling and retries. |
 #
@@ -256,7 +256,7 @@ check("lab08", Controller, seed=seed, size=size)
 # | `Balances(balances)` | The update was executed, and these are the new balances of its accounts. |
 # | `Refused()` | A balance would have become negative, so nothing was changed. |
 # | `NotMine()` | The client should try another server. |
-# | `InstallShard(shard, version, content)` | Hand over a shard. `version` counts its migrations. You choose the format of `content`, using strings, numbers, `None`, lists, and dicts with string keys (but no tuples). |
+# | `InstallShard(shard, version, content)` | Hand over a shard. `version` counts its migrations, from 0. You choose the format of `content`, using strings, numbers, `None`, lists, and dicts with string keys (but no tuples). |
 # | `ShardInstalled(shard, version)` | The acknowledgment of `InstallShard`. |
 #
 # You can assume the following about the clients:

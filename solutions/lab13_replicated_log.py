@@ -78,7 +78,7 @@ lost_sale()
 # - A timer never fires early, but it may fire late, even while its node keeps handling messages.
 # - Clocks run at the same rate, and there are no Byzantine faults.
 # - Each client gives its requests increasing numbers, starting at 1. It retries a request, with the same number and at
-#   any node, until it receives a `Reply`. Only then does it send its next request. It may also repeat its latest
+#   any node, until it receives the result. Only then does it send its next request. It may also repeat its latest
 #   request long after the reply. Numbers may have gaps, and a value may be any string, including the empty one.
 
 # %% [markdown]
@@ -87,6 +87,16 @@ lost_sale()
 # Your first class extends `Replica`, and starts in term 0 with an empty log. `RequestVote`, `Vote` and the timer
 # `ElectionTimeout` are the same as in lab12. The checks vary the range `self.ELECTION_TIMEOUT` between 0.02 and 10
 # seconds, so do not hard-code it.
+#
+# <details><summary>Reminder from lab12</summary>
+#
+# | Name | Description |
+# |---|---|
+# | `RequestVote(term, last_log_index, last_log_term)` | A candidate's request for a vote, with the last entry of its log. |
+# | `Vote(term, granted)` | The reply, with the voter's current term. |
+# | `self.set_timer(ElectionTimeout(), after=self.ELECTION_TIMEOUT)` | Sets or resets the election timer, with a random delay from that range. |
+#
+# </details>
 #
 # <details><summary>What every node can do</summary>
 #
@@ -128,8 +138,8 @@ lost_sale()
 # | No-op entries, batching, pipelining and fast backtracking | Allowed. The test followers report only their last index when they reject entries. |
 # | Read index and lease reads | Ruled out. Every read goes through the log. |
 # | Leadership transfer | Ruled out. A leader that hears from a majority keeps leading until it sees a higher term. |
-# | Forwarding or queuing requests at a follower | Ruled out. A node that is not the leader replies `NotLeader`. |
-# | Delayed or batched acknowledgments, and snapshots in chunks | Ruled out. The handler of each `AppendEntries` or `InstallSnapshot` sends its `AppendReply`. |
+# | Forwarding or queuing requests at a follower | Ruled out. A node that is not the leader replies `NotLeader` (task 2). |
+# | Delayed or batched acknowledgments, and snapshots in chunks | Ruled out. The handler of each `AppendEntries` or `InstallSnapshot` (task 4) sends its `AppendReply`. |
 #
 # To define a message type, subclass `ds101.Message`. When your node sends such a message to a test peer, a temporary
 # copy of your own class answers it, as a follower that has restarted with your node's storage. Real votes, entries and
@@ -304,7 +314,7 @@ check("lab13", Follower, seed=seed, size=size)
 # A node may apply an entry only once it is *committed*, which means that it can no longer be overwritten. Raft's
 # *commit rule* says when that is. The leader commits an entry from its own term once a majority of all nodes has stored
 # it, and this also commits all earlier entries. It never commits an entry from an earlier term just by counting copies,
-# for the reason shown in the bad run.
+# for the reason shown in the bad run at the top of this lab.
 #
 # In the worked example before task 1, n1 can commit entries 1 to 3 as soon as n2 acknowledges entry 3. Two of three
 # nodes then store that entry, and it is from n1's own term.

@@ -14,7 +14,6 @@ ANSWERS = re.compile(r"BEGIN SOLUTION|END SOLUTION|HIDDEN TESTS")
 WRAPPED_SUMMARY = re.compile(r'^( +"""[^"\n]+)\n +', re.MULTILINE)
 FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", re.DOTALL)
 MAX_WORDS_BEFORE_ANSWER = 1500
-WARM_UP_ALLOWANCE = {"lab02": 200}  # Students write ungraded code there before the first answer.
 MAX_COLUMNS = 79  # The editor beside the workbench's panel wraps at about 82.
 
 released = cache(lab_notebooks.released)
@@ -72,7 +71,8 @@ def test_the_text_before_the_first_answer_is_short_and_states_the_system_model(l
     text = "\n".join(cell.source for cell in cells if cell.cell_type == "markdown")
     visible = FOLD.sub(r"\1", text)
     assert "System model" in visible
-    assert len(visible.split()) <= MAX_WORDS_BEFORE_ANSWER + WARM_UP_ALLOWANCE.get(lab, 0)
+    words = [word for word in visible.split() if re.search(r"\w", word)]  # A table's borders are not words.
+    assert len(words) <= MAX_WORDS_BEFORE_ANSWER
 
 
 @pytest.mark.parametrize("lab", LABS)

@@ -137,8 +137,8 @@ def _outwait_stickiness(example: Example) -> None:
 def votes(example: Example) -> None:
     """Vote once per term.
 
-    Adapt `start` and `consider` from your `Voter` in lab12, and add its helper `see`, which adopts a higher term. A new
-    node begins in term 0, with an empty `Log()`.
+    Adapt `start` and `consider` from your `Voter` in lab12, and add its helper `see`, which adopts a higher term and
+    clears the vote. A new node begins in term 0, with an empty `Log()`.
     """
     _outwait_stickiness(example)
     expect_vote(example, "n2", "n1", RequestVote(10, 0, 0))
@@ -356,6 +356,7 @@ def campaigns(example: Example) -> None:
     """Start an election.
 
     Adapt `stand_for_election` from lab12. The `RequestVote` now describes the last entry of your real log.
+    `Follower.start` must set the election timer, because a node may never hear from a leader.
     """
     _give_log(example, "n1", [1, 1, 2])
     term = 2
@@ -375,7 +376,7 @@ def wins(example: Example) -> None:
 
     Adapt `count` from lab12. Set each follower's next index to your last index plus one, and its match index to 0. Send
     each an `AppendEntries` at once, with your commit index as `leader_commit`. Initialize the commit index to 0 in your
-    `Follower`.
+    `Follower.start`, which must also set the election timer.
     """
     _win(example)
     example.begin(partial(_cast, "Leader", [_Quiet] * 3))
@@ -427,8 +428,9 @@ def replicates_requests(example: Example) -> None:
 def commits(example: Example) -> None:
     """Commit an entry that a majority stores.
 
-    In `hear`, adopt a higher term, and ignore a lower one. On success, update the follower's two indexes, and count the
-    copies, including your own. Advance the commit index in a method of its own.
+    In `hear`, adopt a higher term, and ignore a lower one. On success, raise the follower's match index to
+    `reply.index`, never lowering it, and put its next index just after that. Count the copies, including your own.
+    Advance the commit index in a method of its own.
     """
 
     def require_uncommitted(index: int) -> None:
