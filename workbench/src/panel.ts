@@ -4,16 +4,11 @@
 import type { Cell, CodeCell } from "@jupyterlab/cells";
 import type { IRenderMimeRegistry } from "@jupyterlab/rendermime";
 import { Panel, Widget } from "@lumino/widgets";
+import { type Action, element } from "./elements";
 import type { Note } from "./kernel";
 import type { SearchLine } from "./search-line";
 import type { Status } from "./status";
 import type { Task } from "./tasks";
-
-export interface Action {
-  /** Text in which backticks enclose code. */
-  label: string;
-  follow(): void;
-}
 
 export interface Link extends Action {
   kind: string;
@@ -36,14 +31,6 @@ export interface Contents {
   links: Link[];
   output: CodeCell | null;
   search: SearchLine | null;
-}
-
-export function element<Tag extends keyof HTMLElementTagNameMap>(
-  tag: Tag,
-  name: string,
-  properties: Partial<HTMLElementTagNameMap[Tag]> = {},
-): HTMLElementTagNameMap[Tag] {
-  return Object.assign(document.createElement(tag), { className: `ds101-bench-${name}` }, properties);
 }
 
 export const VISIT = "Go to that cell";

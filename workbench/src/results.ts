@@ -21,6 +21,16 @@ function outputsOf(cell: CodeCell) {
   return Array.from({ length: outputs.length }, (_, index) => outputs.get(index));
 }
 
+/** Stores the hash of the checked code beside the points. See `ds101/labs/workbench/fingerprints.py`. */
+export function storeFingerprint(cell: CodeCell, fingerprint: string | undefined): void {
+  if (!fingerprint || cell.isDisposed) return;
+  for (const [index, output] of outputsOf(cell).entries()) {
+    if (!output.metadata.ds101_points) continue;
+    const metadata = { ...output.metadata, ds101_fingerprint: fingerprint };
+    cell.model.outputs.set(index, { ...output.toJSON(), metadata });
+  }
+}
+
 /** Returns the first card of a cell that shows a problem, or else its last card. */
 export function cardIn(cell: CodeCell): Result | undefined {
   const cards = outputsOf(cell).flatMap((output) => {

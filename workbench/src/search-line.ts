@@ -2,7 +2,7 @@
 
 import { Notification } from "@jupyterlab/apputils";
 import type { Cell } from "@jupyterlab/cells";
-import { type Action, element } from "./panel";
+import { type Action, element } from "./elements";
 import type { Report, Reported } from "./searches";
 import { NOTIFICATION_MS } from "./status";
 

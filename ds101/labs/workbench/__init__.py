@@ -2,11 +2,12 @@
 
 One rule keeps the screen in agreement with grading: a check sees the definitions above it, in their order, and nothing
 else that the kernel contains. If that takes running a student's experiment, the workbench names its cell instead.
-Chapters are not graded, so they have a more lenient rule.
+Chapters and a lab's ordinary cells are not graded, so they have a more lenient rule.
 
-- cells.py      the cells in the order in which grading runs them, and what their statements do
-- selection.py  the statements that a check needs, and the cell that is in its way
-- chapters.py   the statements that a chapter's cell needs, given the names in the kernel
-- kernel.py     the extension's request, and running those statements without the kernel's other names
-- searches.py   the queue of tasks that have passed and are being tested with more seeds
+- cells.py         the cells in the order in which grading runs them, and what their statements do
+- selection.py     the statements that a check needs, and the cell that is in its way
+- chapters.py      the statements that a chapter's cell or a lab's ordinary cell needs, given the names in the kernel
+- fingerprints.py  whether the code that a check needs has changed since its saved result
+- kernel.py        the extension's request, and running those statements without the kernel's other names
+- searches.py      the queue of tasks that have passed and are being tested with more seeds
 """

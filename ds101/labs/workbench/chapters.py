@@ -1,4 +1,4 @@
-"""Choose the statements that a chapter's cell needs. Chapters are not graded, so the kernel's names may count.
+"""Choose the statements that a chapter's cell or a lab's ordinary cell needs. Here, the kernel's names may count.
 
 >>> sources = ["from ds101 import Simulation", "world = Simulation(Node)", "world.trace"]
 >>> cells = [{"source": source, "cell_type": "code", "metadata": {}} for source in sources]
@@ -24,7 +24,7 @@ class ChapterSelection(Selection):
     """The statements to run before a cell of a chapter. An experiment runs only if the kernel lacks one of its names.
 
     An exercise's check runs all other definitions again, so that it never judges old code. A cell without `answers` is
-    an ordinary one, which gets only what is missing.
+    an ordinary one, which gets only what is missing, in a lab too.
 
     Args:
         known: The names in the kernel. The other arguments are those of `Selection`.
@@ -57,8 +57,8 @@ class ChapterSelection(Selection):
         return None
 
     def _unconditional(self) -> Iterator[Cell]:
-        """Yield the answers, even if an error hides the name of their class."""
-        return (cell for cell in self._above if cell.is_answer and cell.may_run)
+        """Yield an exercise's answers, even if an error hides the name of their class."""
+        return (cell for cell in self._above if self._is_exercise and cell.is_answer and cell.may_run)
 
     def _may_run(self, cell: Cell) -> bool:
         """Return whether a cell has no result to lose. Most experiments of a chapter are calls of the library."""

@@ -25,6 +25,7 @@ from ds101.introspection.cell_syntax import RUN_FILE
 from ds101.labs.checking.old_code import CODE_IS_CURRENT
 from ds101.labs.passed_tasks import collecting_passes
 from ds101.labs.workbench.chapters import ChapterSelection
+from ds101.labs.workbench.fingerprints import fingerprint
 from ds101.labs.workbench.searches import Searches
 from ds101.labs.workbench.selection import Selection
 
@@ -38,22 +39,31 @@ def plan(request: str) -> JSON:
     """Begin a check with a new namespace, and return the cells to run and a note for the student.
 
     Args:
-        request: A JSON object with the arguments of `Selection`, and `isChapter`.
+        request: A JSON object with the arguments of `Selection`, `isChapter`, and `isOrdinary` if it is for no check.
     """
     arguments = json.loads(request)
     shell: Any = get_ipython()
     is_chapter = arguments.pop("isChapter", False)
-    selection = ChapterSelection(**arguments, known=shell.user_ns) if is_chapter else Selection(**arguments)
+    is_ordinary = arguments.pop("isOrdinary", False)
+    is_lenient = is_chapter or is_ordinary
+    selection = ChapterSelection(**arguments, known=shell.user_ns) if is_lenient else Selection(**arguments)
     steps = selection.steps
-    if arguments.get("answers") or not is_chapter:  # An ordinary cell keeps the modules that it has.
+    if not is_ordinary:  # An ordinary cell keeps the modules that it has.
         _forget_own_modules()
     kept = selection.kept if isinstance(selection, ChapterSelection) else ()
     _namespace_of(shell).reset({arguments["cells"][index]["id"]: nodes for index, nodes in steps.items()}, kept)
     reply: dict[str, Any] = {"steps": [{"cell": index, "isWhole": nodes is None} for index, nodes in steps.items()]}
+    if not is_lenient:
+        reply["fingerprint"] = fingerprint(arguments["cells"], arguments["check"])
     if note := selection.note:
         text = note.problem.value.format(note.name)
         reply["note"] = {"cell": note.cell, "text": text, "preventsCheck": note.problem.prevents_check}
     return JSON(reply)  # type: ignore[no-untyped-call]
+
+
+def identify_code(request: str) -> JSON:
+    """Return the fingerprint for a check that ran without a plan. The request has the arguments of `fingerprint`."""
+    return JSON({"fingerprint": fingerprint(**json.loads(request))})  # type: ignore[no-untyped-call]
 
 
 def update_searches(action: Literal["start", "cancel"], keys: list[str]) -> JSON:

@@ -44,3 +44,20 @@ def test_a_cell_can_load_a_file_and_an_interrupt_or_a_restart_cancels_the_waitin
         chapter.check("%load mine.py")
         expect(cell.locator(".cm-content")).to_contain_text(f"# After {case}")
         assert not list(file.parent.glob("*.ran")), case
+
+
+def test_a_labs_cell_gets_its_definitions_in_a_new_kernel_even_at_the_end(address, page, clone):
+    (file,) = clone.glob("labs/lab00*/*.ipynb")
+    notebook = nbformat.read(file, as_version=4)
+    notebook.cells.append(new_code_cell("Door.__name__"))
+    nbformat.write(notebook, file)
+    lab = OpenLab(page, address, clone, "lab00")
+    cell = lab.enter("class NoReply")
+    lab.check(lab.sources[lab.index("class NoReply")].replace("self.send", "# self.send"))
+    expect(cell.locator(".jp-OutputArea")).to_contain_text("Timeout")
+
+    cell = lab.enter("Door.__name__")
+    lab.check()
+    expect(cell.locator(".jp-OutputArea-output")).to_have_text("'Door'")
+    new_cell = lab.tab.locator(f'.jp-Cell[data-windowed-list-index="{len(lab.sources)}"]')
+    expect(new_cell.locator(".cm-content")).to_be_focused()

@@ -11,6 +11,8 @@ from rare_bugs import solution
 from survivors import eventually
 from workbench_session import OpenLab
 
+from ds101.student_copy.progress import lab_copies
+
 pytestmark = [pytest.mark.soak, pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
 
 LAB02 = "lab02-exactly-once-calls/lab02-exactly-once-calls.ipynb"
@@ -174,7 +176,7 @@ def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(address, p
 def test_a_reader_passes_through_untouched_answers(address, page, clone):
     lab = OpenLab(page, address, clone, "lab02")
     lab.enter("class WarmUpClient")
-    for index in range(lab.index("class WarmUpClient"), lab.index("## Experiment")):
+    for index in range(lab.index("class WarmUpClient"), lab.index("## Experiment: crash")):
         expect(lab.tab.locator(".jp-Cell.jp-mod-active")).to_have_attribute("data-windowed-list-index", str(index))
         lab.check()
     expect(lab.panel.locator(".ds101-card").first).to_contain_text("VolatileServer")
@@ -296,3 +298,29 @@ def test_each_open_lab_has_its_own_panel(address, page, clone):
     expect(page.locator(".ds101-bench")).to_have_count(1)
     lab.enter("class Server")
     check_total(lab, 702)
+
+
+def test_the_home_page_marks_a_task_that_has_changed_since_its_check(address, page, clone):
+    answer = "def encode(message): return len(message).to_bytes(4, 'big') + message.encode()"
+    lab = OpenLab(page, address, clone, "lab01")
+    lab.enter("def encode")
+    lab.check(answer)
+    lab.expect_state("result")
+    assert eventually(lambda: b"ds101_fingerprint" in lab.file.read_bytes())
+    assert not lab_copies(clone, "lab01")[0].note
+    lab.write(answer.replace("big", "little"))
+    choose(page, "File", "filebrowser:open-path")
+    page.locator(".jp-Dialog input").fill("/Home.md")
+    page.keyboard.press("Enter")
+    home = page.locator(".jp-MarkdownViewer")
+    expect(home).to_contain_text("Your code for Task 1 has changed")
+
+    # A check that JupyterLab runs replaces the fingerprint too.
+    page.get_by_role("tab", name=lab.file.name).click()
+    for line in ("def encode", "check("):
+        lab.enter(line)
+        page.keyboard.press("Control+Enter")
+    page.get_by_role("tab", name="Home.md").click()
+    expect(home).not_to_contain_text("Your code for Task 1 has changed")
+    assert eventually(lambda: b"ds101_fingerprint" in lab.file.read_bytes())
+    assert not lab_copies(clone, "lab01")[0].note

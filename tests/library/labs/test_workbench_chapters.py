@@ -77,3 +77,19 @@ def test_a_check_may_use_a_helper_below_it_but_not_an_answer():
 @pytest.mark.parametrize(("known", "steps"), [("", [0, 1, 2]), ("Mine", [1]), ("Mine helper", [])])
 def test_an_ordinary_cell_gets_only_what_is_missing(known, steps):
     assert select([IMPORTS, "helper = 1", ANSWER, "Mine()"], known).steps == dict.fromkeys(steps)
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("labs/lab*/lab*.ipynb")), ids=lambda path: path.name[:5])
+def test_a_labs_panel_or_break_gets_only_the_definitions_that_it_lacks(path):
+    cells = nbformat.read(path, as_version=nbformat.NO_CONVERT).cells
+    for target, cell in enumerate(cells):
+        if cell.cell_type != "code" or not re.search(r"^(operate|try_to_break)\(", cell.source, re.MULTILINE):
+            continue
+        names = {"__name__": __name__}
+        for index, statements in ChapterSelection(cells, target).steps.items():
+            module = ast.Module(statements or ast.parse(cells[index].source).body, [])
+            assert not any(isinstance(node, ast.Expr | ast.With) for node in module.body), "an experiment would run"
+            exec(compile(module, "cell", "exec"), names)
+        exec(cell.source.rpartition("\n")[0], names)
+        assert global_names(compile(cell.source, "cell", "exec")) <= {*names, *names["__builtins__"]}
+        assert not ChapterSelection(cells, target, known=names).steps
