@@ -73,7 +73,7 @@ export function nodeButton(board, node, ui) {
   const { role, color, values } = board.nodes[node];
   const state = values.map((value) => `${valueName(value)} is ${value.text.slice(0, 80)}`);
   const label = [name, role, ...state].filter(Boolean).join(", ");
-  const content = [html("b", name.length > 5 ? "clip long" : "clip", name), role && html("span", "clip role", role)];
+  const content = [html("b", name.length > 3 ? "clip long" : "clip", name), role && html("span", "clip role", role)];
   const element = button("orb", content, () => ui.openPanel(node), label);
   element.classList.toggle("solid", role === "leader");
   element.classList.toggle("hollow", isObserver || role === "crashed");

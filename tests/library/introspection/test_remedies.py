@@ -33,7 +33,7 @@ def test_every_method_of_a_world_has_advice_but_an_attribute_with_its_name_is_on
 
 
 @pytest.mark.parametrize("runtime", [Simulation, pytest.param(Cluster, marks=pytest.mark.cluster)])
-def test_a_node_that_calls_is_told_to_send(runtime):
+def test_a_node_that_calls_gets_the_advice_to_send(runtime):
     with runtime(Caller, n=1) as world, pytest.raises(NodeError) as raised:
         world.call("n1", Relay())
     assert ADVICE in raised.value.crash.remedy

@@ -49,5 +49,5 @@ def test_a_change_in_needed_code_is_marked_unless_the_result_has_no_fingerprint(
     ("old", "new"),
     [(": return", ":  # A comment\n    return"), ("= 1", "= 2"), ("import pack", "import pack, unpack"), ("pass", "(")],
 )
-def test_comments_and_the_code_of_other_tasks_cause_no_mark(tmp_path, old, new):
+def test_comments_and_the_code_of_other_tasks_cause_no_warning(tmp_path, old, new):
     assert not progress_after(tmp_path, old, new, {FINGERPRINT_KEY: SAVED}).note
