@@ -23,18 +23,18 @@ def fails_again(*arguments: Any) -> bool:
 
     Args:
         *arguments: The student's parts, followed by one tuple with their names, the lab, the property's title, the
-            stage's key, the encoded run and the size of the check.
+            stage's key, the encoded run, and the size and edition of the check.
     """
-    *solution, (names, lab, title, stage_name, encoded_run, size) = arguments
+    *solution, (names, lab, title, stage_name, encoded_run, size, edition) = arguments
     parts, prop = dict(zip(names, solution, strict=True)), find_lab(lab).property(title)
     stage = next(stage for stage in stages_of(prop) if stage.name == stage_name)
-    with accepting_any_design():
+    with accepting_any_design(edition):
         if simulated := stage.simulated:
             return _trial_fails(prop, simulated, parts, encoded_run)
         if encoded_run:
             with suppress(Mistake):  # A notebook may refuse the solution at a point where the judge saw a crash.
                 return _schedule_fails(prop, stage, parts, encoded_run)
-        return _search_fails(prop, stage, parts, size)
+        return _search_fails(prop, stage, parts, Effort(size=size, edition=edition))
 
 
 def _trial_fails(prop: Property, stage: TrialStage, parts: Parts, line: str) -> bool:
@@ -55,9 +55,9 @@ def _schedule_fails(prop: Property, stage: BaseStage, parts: Parts, schedule: st
         return replay_run(prop, parts, line).verdict is Verdict.BROKEN
 
 
-def _search_fails(prop: Property, stage: BaseStage, parts: Parts, size: int) -> bool:
+def _search_fails(prop: Property, stage: BaseStage, parts: Parts, effort: Effort) -> bool:
     """Repeat a whole search, because the model checker refused the solution without giving a schedule."""
-    search = stage.begin(parts, [prop], Effort(size=size))
+    search = stage.begin(parts, [prop], effort)
     for _ in search.search(prop):
         pass
     outcome = search.outcomes[prop.title]

@@ -67,6 +67,13 @@ def break_ties(history: Iterable[Operation], *, gap: Seconds = 0.0, between_clie
     return operations
 
 
+def precedes(first: Operation, second: Operation) -> bool:
+    """Return whether one operation is known to have ended before another one began."""
+    if first.ended == second.began:
+        first, second = break_ties([first, second])
+    return first.ended is not None and first.ended < second.began
+
+
 def _boundaries(operations: Sequence[Operation]) -> Iterator[_Boundary]:
     for position, operation in enumerate(operations):
         for field, stamp in (("began", "invocation"), ("ended", "completion")):

@@ -21,7 +21,7 @@ def failures_in_new_stages(lab, parts, task="", seed=1, first_only=False):
     for stage in new_stages(properties):
         asked = [prop for prop in properties if stage in prop.stages]
         runner = stage.begin(parts, asked, Effort(seed, edition=NEWEST))
-        with accepting_any_design(), discard_output():
+        with accepting_any_design(NEWEST), discard_output():
             for _ in (progress for prop in asked for progress in runner.search(prop)):
                 if first_only and any(outcome.failure for outcome in runner.outcomes.values()):
                     break

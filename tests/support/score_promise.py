@@ -142,7 +142,7 @@ def _digest_of_scripts(lab: Lab, parts: Parts, edition: str) -> str:
 def _digest_of_steps(ladder: Ladder, parts: Parts, edition: str) -> str:
     """Return a digest of the number of graded steps, and of the kinds of event in the last simulation of each."""
     steps = [step for step in ladder.steps if includes(edition, since=step.since)]
-    traces = [step.attempt(parts)[1].trace if ladder.nodes else None for step in steps]
+    traces = [step.attempt(parts, edition)[1].trace if ladder.nodes else None for step in steps]
     # The order and the number of the events can depend on the order of a set, which varies with the hash seed.
     return _hashed([{(event.kind, event.type) for event in trace or ()} for trace in traces])
 

@@ -11,6 +11,7 @@ from ds101.checks.fields import Named
 from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.checks.ties import precedes
 from ds101.event import Event
 from ds101.history import Operation
 from ds101.labs.lab06.analysis import (
@@ -76,7 +77,7 @@ def _accepted(history: Sequence[Operation]) -> Iterator[tuple[Operation, float]]
         if isinstance(reply, Written) and isinstance(operation.request, Write):
             yield operation, ended
         elif isinstance(reply, Text) and reply.text:
-            sources = [write for write in writes if write.request.text == reply.text and write.began <= ended]
+            sources = [write for write in writes if write.request.text == reply.text and not precedes(operation, write)]
             if len(sources) == 1:
                 yield sources[0], ended
 
@@ -151,7 +152,7 @@ def durable_writes(run: Any) -> CheckResult:
             headline = f"The store replied {reply} to a {type(request).__name__}. It should have replied {expected}."
             return broken(headline, rule=MATCHING_REPLY, about=operation)
         if isinstance(reply, Refused) and not any(
-            write.request.token > request.token and write.began <= operation.ended for write in writes
+            write.request.token > request.token and not precedes(operation, write) for write in writes
         ):
             return broken(
                 f"The store refused a write with token {request.token}, but it had received no higher token.",

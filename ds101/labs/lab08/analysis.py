@@ -169,7 +169,7 @@ def _executions(attempts: Sequence[Operation]) -> Iterator[Operation]:
             yield operation
         for retry in answered[request.client, request.number]:
             if retry.reply != operation.reply:
-                yield replace(retry, began=operation.began)
+                yield replace(retry, began=operation.began, invocation=operation.invocation)
 
 
 def check_linearizable(run: Run, *, per_shard: bool = False) -> CheckResult:

@@ -9,12 +9,13 @@ from hypothesis import strategies as st
 
 from ds101 import Cluster, Simulation, Trace, Verdict
 from ds101.checks import Named, Register, check_isolation, fresh, jepsen, linearizable, monotonic_reads
-from ds101.checks.ties import break_ties
+from ds101.checks.ties import break_ties, precedes
 from ds101.draw.build_diagram import diagram_model
 from ds101.draw.layout import rows_of
 from ds101.examples.board import Read, Terminal, Write
 from ds101.history import Operation
 from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.labs.stages.event_limits import LabSimulation
 
 MODEL = Register(read=Read, write=Write, initial="A1")
 
@@ -99,9 +100,13 @@ def test_a_tie_is_concurrent_if_its_order_is_unknown():
     assert linearizable([replace(write, ended=5.0), replace(read, began=5.0, ended=6.0)], MODEL)
 
 
-def test_a_tie_is_concurrent_in_the_released_editions_of_a_lab():
-    with accepting_any_design():
-        assert linearizable(run(stale_read).history, MODEL)
+@pytest.mark.parametrize(("edition", "is_ordered"), [("1.1", False), ("1.2", False), ("1.3", False), ("1.4", True)])
+def test_the_edition_of_a_lab_decides_whether_a_tie_is_ordered(edition, is_ordered):
+    with accepting_any_design(edition):
+        worlds = run(stale_read), run(stale_read, LabSimulation, most_events=1000, most_bytes=10_000)
+    for world in worlds:
+        assert precedes(*world.history) is is_ordered
+        assert bool(linearizable(world.history, MODEL)) is not is_ordered
 
 
 def test_a_saved_trace_draws_a_call_below_the_reply_that_preceded_it(tmp_path):

@@ -4,6 +4,7 @@ import pytest
 from lab_steps import step_named
 
 from autograder.mutants import REFERENCE, listed
+from ds101.labs.lab10.ladder import COMPARE_TAGS
 from ds101.labs.specification import find_lab
 from ds101.verdict import Verdict
 
@@ -128,7 +129,22 @@ def result_of(lab, step, design, edits):
 
 @pytest.mark.parametrize("name", REPLY_MISTAKES)
 def test_a_miscounted_or_late_reply_leads_to_a_stale_read(name):
-    assert "sent Value with value=" in result_of("lab10", "handles_extra_replies", *REPLY_MISTAKES[name]).headline
+    result = result_of("lab10", "handles_extra_replies", *REPLY_MISTAKES[name])
+    assert "sent Value with value=" in result.headline
+    assert result.hint != COMPARE_TAGS
+
+
+@pytest.mark.parametrize(
+    ("comparison", "step"),
+    [
+        ("tag[0] > old[0] or tag[1] > old[1]", "handles_extra_replies"),
+        ("tag[0] > old[0] and tag[1] > old[1]", "orders_concurrent_operations"),
+        ("tag[::-1] > old[::-1]", "tags_once"),
+    ],
+)
+def test_a_wrong_comparison_of_tags_gets_advice_about_tags(comparison, step):
+    edits = {"if tag > self.newest(key)[0]:": f"old = self.newest(key)[0]\n        if {comparison}:"}
+    assert result_of("lab10", step, REFERENCE, edits).hint == COMPARE_TAGS
 
 
 @pytest.mark.parametrize("name", HARMLESS_REPLIES)
