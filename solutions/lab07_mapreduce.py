@@ -374,8 +374,9 @@ check("lab07", Worker, seed=seed, size=size)
 #   including a client that asks after the job is complete. The deadline is `2 * TASK_TIMEOUT * (tasks + workers)`
 #   seconds, where `tasks` counts the tasks of both phases. It runs from the start of the job or, if there are faults,
 #   from when the last one has ended and all delayed messages have arrived. For a client that asks later than that, it
-#   runs from the request. Up to four workers may remain stragglers forever, which does not extend the deadline. The
-#   coordinator may forget the clients that were waiting when it crashed.
+#   runs from the request. Up to four workers may remain stragglers forever, which does not extend the deadline. A worker
+#   that crashes and stays down counts as one of them, and that fault ends with the crash. The coordinator may forget
+#   the clients that were waiting when it crashed.
 #
 # Then they run it with your own workers, in simulations and as real processes that they kill and pause:
 #

@@ -173,6 +173,29 @@ MUTANTS = [
         design="alternative_2",
     ),
     mutant(
+        "trusts the fastest worker: the others are dropped when they time out, although it can still fail",
+        {
+            START_MAPS: f"{START_MAPS}        self.fastest = None\n",
+            IS_UNFINISHED: f"""\
+        if self.now() < self.began + self.TASK_TIMEOUT / 2 and self.storage["starts"] == 1:
+            self.fastest = self.fastest or worker
+{IS_UNFINISHED}""",
+            "        self.given = {}\n": """\
+        self.given = {}
+        self.began = self.now()
+        self.storage["starts"] = self.storage.get("starts", 0) + 1
+""",
+            "        self.hand_out(overdue.name)\n": """\
+        if self.fastest in (None, overdue.name):
+            self.hand_out(overdue.name)
+        else:
+            del self.given[overdue.name]
+""",
+        },
+        STRAGGLERS,
+        since="1.4",
+    ),
+    mutant(
         "notifies one client: the others keep waiting",
         {"for client in self.clients:": "for client in self.clients[:1]:"},
         STRAGGLERS,

@@ -78,8 +78,11 @@ def time_limit(run: Run) -> Seconds:
 
 
 def stable_since(run: Run) -> Seconds:
-    """Return the time by which all faults had ended and the messages that they delayed had arrived."""
-    if run.down:
+    """Return the time by which all faults had ended and the messages that they delayed had arrived.
+
+    If a trial leaves a worker down on purpose, that fault ends with the crash.
+    """
+    if run.down.difference(run.settings.get("doomed", ())):
         return inf
     last_fault = run.last_fault_at
     affected = {event.id for event in run.trace if event.kind == "send" and event.at < last_fault}

@@ -101,6 +101,12 @@ COORDINATOR_STAGES = (
     _coordinator_alone.simulation(
         "simulation", TrialGenerator(scenarios.coordinator_alone, 400, crash_share=0.6), display_name="simulated faults"
     ),
+    _coordinator_alone.simulation(
+        "lost workers",
+        FullTrials(scenarios.lost_workers, 40),
+        display_name="simulation, workers that stay down",
+        since="1.4",
+    ),
     REAL_COORDINATOR,
 )
 END_TO_END_STAGES = (
