@@ -217,7 +217,8 @@ operate("lab03", FixedDetector)
 # every node is suspected although all are running.
 # </details>
 #
-# In a terminal, `ds101 run lab03` starts the same processes. After Task 4, try `Swim` in a new cell there.
+# In a terminal, `ds101 run lab03` starts the same processes. After Task 4, pass `Swim` to `operate` in a new cell
+# below that task.
 
 # %% [markdown]
 # ## Task 2 · Learn from false suspicions

@@ -306,7 +306,8 @@ operate("lab04", Balancer)
 # restores the service.
 # </details>
 #
-# In a terminal, `ds101 run lab04` starts the same service. After Task 3, try `Retrying` in a new cell there.
+# In a terminal, `ds101 run lab04` starts the same service. After Task 3, pass `Retrying` to `operate` in a new cell
+# below that task.
 #
 # You can also try `Balancer` in a simulation of your own, where the settings have their defaults:
 #

@@ -275,7 +275,10 @@ def test_a_lab_page_has_its_diagrams_but_no_results_of_the_solution_and_no_jupyt
     html = (site / "labs" / lab / f"{lab}.html").read_text(encoding="utf-8").partition('id="lab-data"')[0]
     introduction, work = re.split(r'<section id="(?:task|break)-1', html, maxsplit=1)
     assert "cell_output" in introduction
-    assert "cell_output" not in work
+    with_output = [cell for cell in work.split('<div class="cell ') if "cell_output" in cell]
+    if lab == "lab06-leases":  # The library draws this picture of Task 2's worked example.
+        assert "lease_timeline" in with_output.pop(0)
+    assert with_output == []
     assert re.findall(r"Double-click|YOUR ANSWER HERE|rerun\s+the\s+cells|new\s+cell|two\s+terminals", html) == []
     assert "needs real processes" in work
 
