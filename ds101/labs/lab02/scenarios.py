@@ -326,10 +326,17 @@ def for_processes(system: System) -> System:
     return replace(system, unit=RETRY / 2, faults=(CRASH, PAUSE, loss), max_clients=2, max_operations=6, max_outage=6)
 
 
-def thousand_operations(random: Random, _: int) -> Iterator[Trial]:
-    """Yield a fault-free trial with two clients and five cards, which measures the server after 50 and 1,000."""
+def thousand_operations(random: Random, _: int, lost: int = 0) -> Iterator[Trial]:
+    """Yield a trial with two clients and five cards, which measures the server after 50 and 1,000 operations.
+
+    The server never sees `lost` operations of each client. The 50 before each measurement all arrive, so that a server
+    that keeps a window of recent answers has equally many both times.
+    """
+    unseen = {index for first in (51, 52) for index in random.sample(range(first, 951, 2), lost)}
     calls: list[Call] = []
     for index in range(1, 1001):
+        if index in unseen:
+            continue
         client = reader_names(2)[index % 2]
         number = (index + 1) // 2
         card = f"card {index % 5}"
@@ -343,7 +350,8 @@ def thousand_operations(random: Random, _: int) -> Iterator[Trial]:
             calls.append(Call(SERVER, Inspect(), TIMEOUT))
         if index in (50, 1000):
             calls.append(Call(SERVER, Measure(), TIMEOUT))
-    yield Trial(None, random.randrange(2**31), workload={"c1": calls}, settings={"READERS": 2})
+    settings = {"READERS": 2, "lost": len(unseen)} if unseen else {"READERS": 2}
+    yield Trial(None, random.randrange(2**31), workload={"c1": calls}, settings=settings)
 
 
 def smaller_numbers(trial: Trial) -> Iterator[Trial]:

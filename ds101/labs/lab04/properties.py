@@ -23,6 +23,7 @@ from ds101.labs.lab04.given import Response
 from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
     BALANCER_STAGES,
+    DEPARTURES,
     FLOODS,
     GROWTH,
     LEAST_LOADED_STAGES,
@@ -369,6 +370,7 @@ FEW_KEYS_MOVE = Requirement(
         NEW_INTERPRETER,
         SHRINKAGE,
         MIXED_FAULTS["Sticky"],
+        DEPARTURES,
         STICKY_STAGES[-1],
     ),
     liveness=True,

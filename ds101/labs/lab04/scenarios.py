@@ -446,21 +446,32 @@ def shrinking_cluster(random: Random, size: int) -> Iterator[Trial]:
 
     The first backends fail, because their points displace the others in a ring that resolves collisions by probing.
     """
-    settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
-    failures = {"n2": 1.1, "n3": 1.1, "n4": 3.6, "n5": 3.6}
-    crashes = [list(begin_and_end(at, 6.1, "crash", node)) for node, at in failures.items()]
     all_keys = [key for _ in range(size) for key in _spread_keys(random, 512)]
     trials = 8 * size  # One large trial would be too slow to shrink.
     for index in range(trials):
-        keys = all_keys[index::trials]
-        calls: list[Call] = []
-        for begin in (0.65, 3.15, 5.65):
-            # Requests that overlap would interleave differently after each removal, which stalls shrinking.
-            requests = stream(keys, rate=160, begin=begin, first_id=len(calls) + 1)
-            calls += chain.from_iterable(requests.values())
-        # One client makes all requests for a key, so shrinking can remove every other client at little cost.
-        workload = {f"c{client + 1}": calls[client::8] for client in range(8)}
-        yield with_faults(_steady_trial(random, workload, settings), crashes)
+        yield _departures(random, all_keys[index::trials], ("n2", "n3", "n4", "n5"))
+
+
+def random_departures(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that request many keys from eight backends, from any six of them, and from any three of those."""
+    for _ in range(6 * size):
+        failing = random.sample(node_names(9)[1:], 5)
+        yield _departures(random, _spread_keys(random, 40), failing)
+
+
+def _departures(random: Random, keys: Sequence[str], failing: Sequence[str]) -> Trial:
+    """Request the keys at first, after two of these backends have failed, and after the rest of them have."""
+    settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
+    failures = dict.fromkeys(failing[:2], 1.1) | dict.fromkeys(failing[2:], 3.6)
+    crashes = [list(begin_and_end(at, 6.1, "crash", node)) for node, at in failures.items()]
+    calls: list[Call] = []
+    for begin in (0.65, 3.15, 5.65):
+        # Requests that overlap would interleave differently after each removal, which stalls shrinking.
+        requests = stream(keys, rate=160, begin=begin, first_id=len(calls) + 1)
+        calls += chain.from_iterable(requests.values())
+    # One client makes all requests for a key, so shrinking can remove every other client at little cost.
+    workload = {f"c{client + 1}": calls[client::8] for client in range(8)}
+    return with_faults(_steady_trial(random, workload, settings), crashes)
 
 
 def new_interpreter(random: Random, size: int) -> Iterator[Trial]:

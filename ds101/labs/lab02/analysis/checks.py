@@ -78,13 +78,15 @@ def state_growth(run: Run) -> CheckResult:
     sizes = [reply.size for reply in replies if isinstance(reply, Measured)]
     if len(sizes) < 2:
         return inconclusive("The server could not be measured twice.")
+    lost = run.settings.get("lost", 0)
     if sizes[1] > MAX_GROWTH * sizes[0]:
+        gaps = f"\n{lost} of the operations never reached the server, so the sequence numbers had gaps." if lost else ""
         return broken(
             f"With the same two clients and five cards, the server's state grew from {sizes[0]:,} bytes after 50 "
-            f"operations to {sizes[1]:,} bytes after 1,000.",
+            f"operations to {sizes[1]:,} bytes after 1,000.{gaps}",
             rule=BOUNDED_STATE,
         )
-    if sum(isinstance(reply, Reply | Cancelled) for reply in replies) <= 900:
+    if sum(isinstance(reply, Reply | Cancelled) for reply in replies) + lost <= 900:
         return inconclusive("The server left many of the 1,000 operations unanswered.")
     is_counting = any(isinstance(reply, Reply) and reply.charges > 50 for reply in replies)
     return holds() if is_counting else inconclusive("The server did not count the charges.")
