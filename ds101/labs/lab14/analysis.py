@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
-from math import ceil, inf
+from itertools import chain
+from math import ceil
 from statistics import median
 from typing import Any, NamedTuple
 
@@ -13,6 +14,7 @@ import msgspec
 
 from ds101.checks import ANY, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall, linearizable
 from ds101.checks.result import CheckResult, Requirement, broken, first_broken, holds, inconclusive
+from ds101.checks.ties import precedes
 from ds101.event import Event
 from ds101.history import History, Operation, requests_in
 from ds101.labs.lab14.given import CompareAndSet, Get, Move, Put, Request, groups_among, is_reply, shard_of
@@ -20,6 +22,7 @@ from ds101.labs.lab14.harness import StateSearched
 from ds101.labs.lab14.scenarios.systems import (
     AUDITOR,
     BEGIN_AT,
+    CRASH_AT,
     DEADLINE,
     DELETION_TIME,
     FEW_KEYS,
@@ -159,12 +162,12 @@ def _check_repeated_replies(history: History) -> CheckResult:
     """Check the later replies to each write, because the client would have seen one if the first had been lost."""
     attempts = [operation for operation in history if isinstance(operation.request, Request)]
     latest: dict[str, int] = {}
-    abandoned_at: dict[tuple[str, int], float] = {}  # From then on, the store may forget the request's result.
+    successors: dict[tuple[str, int], Operation] = {}  # Once one begins, the store may forget the request's result.
     for attempt in attempts:
         client, number = attempt.request.client, attempt.request.number
         previous = latest.get(client, 0)
         if number > previous:
-            abandoned_at[client, previous] = attempt.began
+            successors[client, previous] = attempt
             latest[client] = number
 
     first_replies: dict[tuple[str, int], Operation] = {}
@@ -173,7 +176,7 @@ def _check_repeated_replies(history: History) -> CheckResult:
         if not isinstance(request, Put | CompareAndSet) or not is_reply(attempt.reply):
             continue
         identity = request.client, request.number
-        if (attempt.ended or 0.0) >= abandoned_at.get(identity, inf):
+        if identity in successors and not precedes(attempt, successors[identity]):
             continue
         first = first_replies.setdefault(identity, attempt)
         if attempt.reply.value != first.reply.value:
@@ -405,7 +408,8 @@ MAX_GROWTH_IN_BYTES = 20_000  # Otherwise, a large constant would hide any growt
 def check_growth(run: Run) -> CheckResult:
     """Compare each node's peak size in the last requests of a run with its peak size in the first ones."""
     if problem := unanswered_request(run):
-        return broken(problem)
+        # No deadline applies while messages are being lost.
+        return inconclusive(problem) if "loss" in run.settings else broken(problem)
     sizes: dict[str, list[tuple[int, int]]] = {}  # For each node, the number of requests so far and the size.
     total = 0
     for operation in run.history:
@@ -413,6 +417,8 @@ def check_growth(run: Run) -> CheckResult:
             total = operation.request.number
         elif isinstance(operation.reply, Measured):
             sizes.setdefault(operation.node, []).append((total, operation.reply.size))
+    if "loss" in run.settings:
+        return _check_lasting_growth(run, sizes, total)
     for node, measurements in sizes.items():
         early = max(size for requests, size in measurements if requests <= WINDOW)
         late = max((size for requests, size in measurements if requests > WINDOW), default=0)
@@ -423,6 +429,24 @@ def check_growth(run: Run) -> CheckResult:
                 f"and at {late:,} bytes in the last {WINDOW} of {total:,}.{outage}"
             )
     return run.analysis(check_safety)  # A store that forgets its data stays small too.
+
+
+def _check_lasting_growth(run: Run, sizes: dict[str, list[tuple[int, int]]], total: int) -> CheckResult:
+    """Compare each node's smallest late size with the largest early size of any node.
+
+    After a loss, a correct node may buffer commands until it has caught up, or take on a leader's larger state.
+    """
+    early = max((size for requests, size in chain(*sizes.values()) if requests <= WINDOW), default=0)
+    for node, measurements in sizes.items():
+        late = min((size for requests, size in measurements if requests > WINDOW), default=0)
+        if late > min(MAX_GROWTH * early, early + MAX_GROWTH_IN_BYTES):
+            outage = f", and {join_names(sorted(run.down))} was down from {CRASH_AT:g} s on" if run.down else ""
+            return broken(
+                f"The nodes' states peaked at {early:,} bytes in the first {WINDOW} requests, "
+                f"but that of {node} stayed at {late:,} bytes or more in the last {WINDOW} of {total:,}. "
+                f"The network lost {run.settings['loss']:.1%} of the messages between nodes{outage}."
+            )
+    return holds()
 
 
 def check_deletion(run: Run) -> CheckResult:

@@ -289,6 +289,18 @@ def growth_trials(random: Random, _: int) -> Iterator[Trial]:
         )
 
 
+def lost_follower_trials(random: Random, size: int) -> Iterator[Trial]:
+    """Yield the short growth trial with a follower that acknowledges the first entry before it crashes permanently."""
+    lost, survivor = random.sample(("n2", "n3"), 2)
+    crash_at = round(3 * FAST.max_timeout, 6)  # By now, n1 is the leader.
+    events = FaultEvent(0.0, "partition", (("n2",), ("n3",))), FaultEvent(crash_at, "crash", (lost,), 1)
+    trial = next(growth_trials(random, size))
+    calls = _growth_calls(2 * FEW_REQUESTS, (STUDENT, survivor))
+    # A leader may keep entries for a silent follower for a while, so it gets as much time as in the long trial.
+    calls[1] = replace(calls[1], after=12.0)
+    yield replace(trial, workload={"c1": calls}, faults=FaultSchedule(events, crash_at))
+
+
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
     """Return `total` requests, with measurements of the running nodes shortly before `FEW_REQUESTS` and `total`."""
     first = Request("ada", 1, "x")

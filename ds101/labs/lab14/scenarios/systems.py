@@ -428,6 +428,8 @@ def _benchmark(nodes: int, workload: Mapping[str, Sequence[Call]], events: Seque
 SETTINGS = {"MOST_ENTRIES": Replica.MOST_ENTRIES, "inspected": True}
 WINDOW = 100  # A node has to compact its state at least once in this many requests.
 MEASUREMENT_INTERVAL = 11  # In requests. This does not divide the usual number of requests between two compactions.
+CRASH_AT: Seconds = 2.0  # By now, the other nodes have heard from the one that crashes.
+REPAIR_TIME: Seconds = 1.0  # Under faults, the client waits this long before each late measurement.
 
 MOVED_SHARD, KEPT_SHARD = 0, 2  # Group a begins with both.
 SECRET = "moved value"  # No reply contains such a value before the search, so no cached reply can.
@@ -453,12 +455,43 @@ def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
         )
 
 
+class GrowthCase(NamedTuple):
+    """The length of a growth trial, its loss rate, and the nodes that work at first and then crash permanently."""
+
+    requests: int
+    loss: float
+    down: tuple[str, ...] = ()
+
+
+# Frequent losses show what a node keeps for each one. Rare losses show a gap that only a new leader would repair.
+STORE_CASES = (GrowthCase(700, 0.05), GrowthCase(300, 0.01, ("n1",)), GrowthCase(300, 0.01, ("n2",)))
+FAST_CASES = (GrowthCase(400, 0.02),)  # These trials are expensive, and most fast stores inherit their compaction.
+
+
+def faulty_growth_trials(cases: Iterable[GrowthCase], random: Random, _size: int) -> Iterator[Trial]:
+    """Yield a growth trial on a lossy network for each case."""
+    seed = random.randrange(2**31)  # Two cases with the same loss begin alike, so they cannot both lose the leader.
+    for total, loss, down in cases:
+        running = [node for node in node_names(3) if node not in down]
+        first, second, *others = _growth_calls(total, running, REPAIR_TIME)
+        events = [FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", loss)))]
+        events += [FaultEvent(CRASH_AT, "crash", (node,), 1) for node in down]
+        yield Trial(
+            n=3,
+            seed=seed,
+            workload={"c1": [first, retried(second.request, "n1", at=CRASH_AT), *others]},
+            latency=FAST_LATENCY,
+            faults=FaultSchedule(tuple(events), CRASH_AT),
+            settings={**SETTINGS, "loss": loss},
+        )
+
+
 def inspected_service(random: Random) -> Service:
     """A single group of three nodes that report their size."""
     return replace(group_of_size(3, random), settings=SETTINGS)
 
 
-def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
+def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) -> list[Call]:
     calls: list[Call] = []
     for number in range(1, total + 1):
         calls.append(retried(_ordinary_request(number, ("x", "y")), "n1"))
@@ -466,7 +499,8 @@ def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
             calls.append(calls[-1])
         is_in_window = number <= WINDOW or number > total - WINDOW
         if is_in_window and number % MEASUREMENT_INTERVAL == 0:
-            calls += [Call(node, Measure(), 1.0) for node in running]
+            wait = late_wait / len(running) if number > WINDOW else 0.0
+            calls += [Call(node, Measure(), 1.0, after=wait) for node in running]
     return calls
 
 
