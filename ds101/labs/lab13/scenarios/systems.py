@@ -298,7 +298,7 @@ def lost_follower_trials(random: Random, size: int) -> Iterator[Trial]:
     calls = _growth_calls(2 * FEW_REQUESTS, (STUDENT, survivor))
     # A leader may keep entries for a silent follower for a while, so it gets as much time as in the long trial.
     calls[1] = replace(calls[1], after=12.0)
-    yield replace(trial, workload={"c1": calls}, faults=FaultSchedule(events, crash_at))
+    yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, crash_at))
 
 
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
