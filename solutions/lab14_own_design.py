@@ -40,12 +40,9 @@ moving_shard()
 # | `self.ELECTION_TIMEOUT`, `self.HEARTBEAT_INTERVAL` | Suggested times: `(0.3, 0.6)` and `0.1` seconds. You may change or ignore them. |
 # | `self.MOST_ENTRIES` | We suggest compacting a log that has more executed commands than this. The default is 20, and the checks lower it as far as 1. |
 #
-# <details><summary>What every node can do</summary>
-#
-# A node has `self.id`, `self.send(to, message)`, `self.storage`, `self.set_timer(timer, after)`,
+# A node also has `self.id`, `self.send(to, message)`, `self.storage`, `self.set_timer(timer, after)`,
 # `self.cancel_timer(timer)`, `self.now()` and `self.random`. Handlers are called as `handler(self, message, sender)`
 # and `handler(self, timer)`.
-# </details>
 #
 # Messages subclass `Message` with annotated fields, and timers subclass `Timer`.
 # Follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) in the introductory lab (lab00). You may
@@ -67,7 +64,7 @@ moving_shard()
 #
 # ### How your store is checked
 #
-# `check` runs a task's steps, which suit any design, and then checks its properties.
+# Run `check` after each step. It runs the steps, which suit any design, and then checks its properties.
 #
 # An adversary partitions the network, crashes nodes after their storage writes, delays timers and replays old messages.
 # Other trials use random faults, also on real processes. The checks judge only what clients see, exceptions, and
@@ -100,9 +97,7 @@ from ds101.labs.lab14 import (
 # Write `Store`, a replicated key-value store that is linearizable and executes each request exactly once. It keeps
 # replying while a majority of its nodes is connected, and its state stays bounded.
 #
-# Run the check after each step.
-#
-# <!-- steps of Store, folded after 3 -->
+# <!-- steps of Store -->
 #
 # <details><summary>Exact rules</summary>
 #

@@ -47,7 +47,7 @@ def test_a_graded_card_contains_the_write_before_a_crash():
     ],
 )
 def test_a_graded_card_shows_the_earlier_event_that_caused_its_failure(name, task, fault, event, rows, tmp_path):
-    source = (cards.ROOT / f"tests/samples/bugs/{name}.py").read_text(encoding="utf-8")
+    source = (cards.ROOT / f"tests/samples/cards/{name}.py").read_text(encoding="utf-8")
     bug = cards.Bug(name.partition("_")[0], name, source, (task,), frozenset({cards.line_with(fault, source)}))
     card, _ = cards.graded_card(bug, bug.parts(), tmp_path)
     assert cards.Measurement(bug, card).contains_fault
