@@ -36,7 +36,7 @@ from ds101.labs.loading.linked_solution import prepare
 from ds101.labs.loading.submission import parts_in
 from ds101.labs.specification import Effort, find_lab
 from tests.project.compatibility import behavior, record
-from tests.project.compatibility.public import commands, find, parameters
+from tests.project.compatibility.public import commands, find, parameters, public_names
 from tests.project.compatibility.record import (
     FAILED_SEED,
     GRADERS_COMMENT,
@@ -205,6 +205,27 @@ def test_neither_a_development_version_nor_a_recorded_release_is_recorded(versio
     monkeypatch.setattr(record, "__version__", version)
     with pytest.raises(SystemExit, match=problem):
         record.main()
+
+
+@pytest.mark.slow
+@pytest.mark.needs("linux")
+def test_an_example_is_public_only_if_the_course_uses_it_or_a_release_has_recorded_it(tmp_path):
+    files = {
+        "nbgrader_config.py": "",
+        "docs/guide.md": "from ds101.examples import Miner",
+        "course/source/01.md": "from ds101.examples import exercise\nexercise.outcome_of(search, explain)",
+        "solutions/lab00.py": "from ds101.examples import Bully",
+        "tests/project/compatibility/format1/names.txt": "ds101.examples:Shop()",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, encoding="utf-8")
+    assert {name for name in public_names(tmp_path) if name.startswith("ds101.examples")} == {
+        "ds101.examples:exercise",
+        "ds101.examples.exercise:outcome_of",
+        "ds101.examples:Bully",
+        "ds101.examples:Shop",
+    }
 
 
 @pytest.mark.slow

@@ -17,6 +17,8 @@ from paths import ROOT
 from supported_modules import SUPPORTED, is_supported, modules_matching
 
 DOCUMENTS = ("*.md", "docs/**/*.md", "autograder/README.md", "course/source/*.md", "solutions/*.py")
+COURSE_MATERIAL = ("course/source/*.md", "autograder/slides/decks/*.md", "solutions/*.py")
+EXAMPLES = "ds101.examples"
 MENTION = re.compile(r"from ((?:ds101|autograder)[\w.]*) import (\([^)]*\)|.*)|\b((?:ds101|autograder)(?:\.\w+)+)")
 
 
@@ -30,8 +32,24 @@ def public_names(root: Path) -> set[str]:
             names |= {f"{module}:{name}" for name in offered}
     for path in (path for pattern in DOCUMENTS for path in root.glob(pattern)):
         names |= {name for name in _mentioned_names(path) if is_supported(name.partition(":")[0])}
+    # A mention in the manual does not make an example's helper public.
+    names = {name for name in names if not name.startswith(EXAMPLES)}
+    names.update(name for name in _used_or_recorded_names(root) if name.startswith(EXAMPLES))
     names.update(_mentioned_names(root / "nbgrader_config.py"))
     return {name for name in names if _exists(name)}
+
+
+def _used_or_recorded_names(root: Path) -> Iterator[str]:
+    """Yield `module:name` for each name that the course material uses or that a release has recorded."""
+    for path in (path for pattern in COURSE_MATERIAL for path in root.glob(pattern)):
+        text = path.read_text(encoding="utf-8")
+        for name in _mentioned_names(path):
+            yield name
+            # A chapter can import a whole module, as in `from ds101.examples import printing`.
+            package, _, module = name.partition(":")
+            yield from (f"{package}.{module}:{used}" for used in re.findall(rf"\b{module}\.(\w+)", text))
+    for path in root.glob("tests/project/compatibility/format*/names.txt"):
+        yield from re.findall(r"^[\w.]+:\w+", path.read_text(encoding="utf-8"), re.MULTILINE)
 
 
 def _offered_names(module_name: str) -> list[str]:
