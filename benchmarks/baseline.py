@@ -2,6 +2,8 @@
 
 The baseline is a breadth-first search in plain Python over the states of five counters. It spends its time as ds101
 does, on small tuples, sets and function calls, so it gets faster or slower with the machine and the Python version.
+
+The search visits 100,000 tuples, and comparisons with it use CPU time.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Measure the time and peak memory of grading lab01 for classes of given sizes: `python -m benchmarks.class_size`.
 
 Every submission is correct, so all checks run. Memory is the proportional set size, which counts shared pages once,
-summed over all processes including the sandboxes.
+summed over all processes including the sandboxes, and sampled every two seconds.
 """
 
 from __future__ import annotations

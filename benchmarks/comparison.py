@@ -1,7 +1,11 @@
 """Comparisons between ds101 and a peer.
 
 Both sides are measured alternately in the same run, so a slow or busy machine affects both. A limit on their ratio
-detects a regression. `docs/performance.md` explains how the limits are set, and lists the goals, which fail no run.
+detects a regression.
+
+Each of the library's figures is the median of three to seven repetitions. The limit on a ratio is about 1.3 to 1.5
+times worse than the figure from which it was set. Limits in seconds leave more room, because times vary more than
+ratios.
 """
 
 from __future__ import annotations

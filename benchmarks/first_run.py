@@ -1,6 +1,7 @@
 """Time the first run on two builds of the website: `python -m benchmarks.first_run SITE PEER [--repeats N]`.
 
-Each measurement lasts from the click to the result, in a new Chromium with an empty cache, at 20 Mbit/s.
+Each measurement lasts from the click to the result, in a new Chromium with an empty cache, at 20 Mbit/s and with a
+latency of 20 ms.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@ Both sides grade the same class, in which every lab01 submission is correct and 
 checks with the same size, and both must award full points. Stock nbgrader runs the checks in each notebook's kernel,
 one submission at a time. ds101 runs each submission in a sandbox and checks it from outside. Further comparisons show
 the cost of the sandboxes and a CPU-bound lab. `--picture FILE` plots throughput against the number of workers.
+
+`--runs N` repeats the comparison with stock nbgrader. With `--stock-sample 5`, its time is estimated from 1 and 5
+submissions, without multiplying its startup time.
 """
 
 from __future__ import annotations

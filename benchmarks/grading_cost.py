@@ -2,6 +2,8 @@
 
 The peer runs the same checks without a notebook or a sandbox. Both times are those of the whole machine, so that they
 include the sandboxes and the nodes' processes. The machine must therefore be idle.
+
+Both sides use the newest edition. The time for grading includes starting the command, which a class needs only once.
 """
 
 from __future__ import annotations

@@ -4,6 +4,8 @@ The histories come from a simulated atomic register. Each operation takes effect
 flight, and each client sends its next request immediately, so many operations overlap on every key. A broken history is
 a valid one with a single read made stale. Times are compared with the search in `benchmarks.baseline`. With
 `--picture`, the benchmark also plots time against history length, as in `benchmarks/linearizability.svg`.
+
+Each figure is for the slowest of five valid and five broken histories.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Measure the cost of reading and drawing a long trace: `python -m benchmarks.long_traces`."""
+"""Measure the cost of reading and drawing a long trace: `python -m benchmarks.long_traces`.
+
+The first figure varies enough to exceed its limit on a virtual machine, so repeat a run that fails.
+"""
 
 from __future__ import annotations
 

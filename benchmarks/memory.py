@@ -2,6 +2,8 @@
 
 Both classes go through the whole pipeline. Every student submits the unchanged lab, which is quick to grade. The target
 is that neither the coordinator nor all processes together need noticeably more memory for the large class.
+
+By default, the classes have 20 and 500 students. The run fails if the larger one needs over 10% more memory.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@ Usage: python -m benchmarks.report_length
 
 A search would take minutes, so each failure comes from a stored counterexample. The report is then completed as if the
 whole lab had been checked: the properties that the bug is known to break fail, and the others hold.
+
+The sample has two counterexamples from each of lab01 to lab13, and the count includes the ladders and the lab's points.
+The length has no limit, because a card lists the whole handler of its event.
 """
 
 from __future__ import annotations

@@ -3,6 +3,8 @@
 A warm start happens in a program that has already run a cluster, and a cold start in one that has not. The peer is five
 empty processes started with multiprocess's spawn method. They are started from a program with no other imports,
 because spawn imports the main module again in each child.
+
+A first start includes launching the supervisor process, which has to import the library.
 """
 
 from __future__ import annotations

@@ -7,7 +7,8 @@ add: without `return a + b` | pass
 add: `a - b` for `a + b` | return a - b
 
 The operators delete a statement, delay a storage write, change a comparison, swap `and` and `or`, drop a `not`, add one
-to a number, swap `+` and `-`, omit one recipient of a broadcast, and empty or swap the fields of a message.
+to a number, swap `+` and `-`, omit one recipient of a broadcast, and empty or swap the fields of a message. They also
+drop an operand of `and` or `or`, and flip a Boolean constant.
 """
 
 from __future__ import annotations

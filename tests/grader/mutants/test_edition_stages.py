@@ -1,4 +1,8 @@
-"""The stages of later editions catch the bugs that the first edition misses, and pass every correct design."""
+"""The stages of later editions catch the bugs that the first edition misses, and pass every correct design.
+
+Edition 1.3 has no scenario for a single bug. Its stages draw from a task's whole system model, which
+`tests/library/labs/system_models.toml` lists. Each fault in that file must occur in at least four trials with seed 1.
+"""
 
 import re
 from functools import partial
