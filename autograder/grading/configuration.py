@@ -9,6 +9,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
+from nbgrader.converters import Autograde
 from traitlets.config import Config
 from traitlets.config.loader import ConfigFileNotFound, PyFileConfigLoader
 from traitlets.log import get_logger
@@ -17,7 +18,8 @@ from autograder.grading.course import mistake
 from autograder.grading.discovery import SETTINGS_FILE
 from autograder.grading.formgrader_dates import show_deadlines_in_formgrader
 from autograder.grading.generation import protect_generation
-from autograder.grading.settings import sanitize_pages
+from autograder.grading.nbgrader_timestamps import read_typed_timestamps
+from autograder.grading.settings import REPAIR_CELLS, sanitize_pages
 from autograder.installation import GRADER
 
 
@@ -29,6 +31,7 @@ def configure(c: Config, root: Path) -> None:
     _configure_autograding(c)
     sanitize_pages(c)
     show_deadlines_in_formgrader()
+    read_typed_timestamps()
     _load_settings(c, root)
     c.SandboxProvisioner.isolation = c.Ds101.get("isolation", "bubblewrap")  # This applies to nbgrader's commands too.
 
@@ -87,6 +90,8 @@ def _configure_autograding(c: Config) -> None:
 
     # Restore any graded or locked cell that a student deleted.
     c.OverwriteCells.add_missing_cells = True
+    # The repair comes first, because nbgrader's own preprocessors fail on a pasted cell.
+    c.Autograde.sanitize_preprocessors = [REPAIR_CELLS, *Autograde.sanitize_preprocessors.default()]
 
     # Submissions run in a sandbox (see autograder/sandbox). The saved notebook keeps its original kernel name.
     kernels = str(GRADER)  # Jupyter looks for `kernels/ds101-graded` in this folder.

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from contextlib import suppress
-from datetime import date, datetime, time, timedelta, timezone, tzinfo
+from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 MONTHS = (
     "january", "february", "march", "april", "may", "june",
@@ -16,6 +17,7 @@ TIME = re.compile(
     r"(?:,? (?:at )?|(?<=\d)t)(?P<hour>\d\d?)(?=:| ?[ap]\.?m)(?::(?P<minute>\d\d)(?::(?P<second>\d\d(?:\.\d+)?))?)?"
     r" ?(?:(?P<half>[ap])\.?m\.?)? ?(?P<offset>z|utc|gmt|[+-]\d\d(?::?\d\d)?)?$"
 )
+ZONE_NAME = re.compile(r"\s([A-Za-z]+/\S+)$")  # such as America/Los_Angeles
 YEAR_FIRST = re.compile(r"(\d{4})[-/.](\d\d?)[-/.](\d\d?)")
 YEAR_LAST = re.compile(r"(\d\d?)([-/.]) ?(\d\d?)\2 ?(\d{4}|\d\d)")
 NAMED_MONTH = (
@@ -35,8 +37,8 @@ class AmbiguousDate(ValueError):
     """A date such as 10/12/2026 is valid with either the day or the month first."""
 
 
-def parse_datetime(text: str, day_first: bool | None = None) -> datetime:
-    """Parse a date with an optional time and UTC offset. A date without a time means the end of that day.
+def parse_datetime(text: str, day_first: bool | None = None, default_time: time = time.max) -> datetime:
+    """Parse a date with an optional time, and an optional UTC offset or name of a time zone.
 
     >>> print(parse_datetime("Thursday, 15 October 2026, 2:59 AM"))
     2026-10-15 02:59:00
@@ -44,21 +46,42 @@ def parse_datetime(text: str, day_first: bool | None = None) -> datetime:
     Args:
         text: The date.
         day_first: How to read a date such as 10/12/2026, if that is known. With dots, the day always comes first.
+        default_time: The time of a date that has none. By default, it is the end of that day.
 
     Returns:
-        The time, with a time zone only if the text has an offset.
+        The time, with a time zone only if the text has one.
 
     Raises:
         AmbiguousDate: The day and the month cannot be distinguished.
         ValueError: The text is not a date.
     """
+    if zone := ZONE_NAME.search(text):
+        local = _parse_local(text[: zone.start()].rstrip(), day_first, default_time)
+        if local.tzinfo is None:
+            with suppress(ZoneInfoNotFoundError, OSError):  # A zone's name is looked up as a file.
+                return local.replace(tzinfo=ZoneInfo(zone[1]))
+        raise ValueError(text)
+    return _parse_local(text, day_first, default_time)
+
+
+def parse_submission_time(text: str) -> datetime:
+    """Parse a `timestamp.txt` with `parse_datetime`. A date without a time means the start of that day."""
+    with suppress(ValueError):  # nbgrader's exchange may append a zone to any form of ISO 8601.
+        iso = text.removesuffix(" UTC").replace(" +", "+").replace(" -", "-")
+        moment = datetime.fromisoformat(iso)
+        return moment.replace(tzinfo=moment.tzinfo or UTC) if text.endswith(" UTC") else moment
+    # The `echo` command of Windows writes the quotation marks too.
+    return parse_datetime(text.strip('"'), default_time=time.min)
+
+
+def _parse_local(text: str, day_first: bool | None, default_time: time) -> datetime:
     day_text, clock = _split(text)
     if clock is None:
         with suppress(ValueError):
-            return datetime.combine(date.fromisoformat(text), time.max)
+            return datetime.combine(date.fromisoformat(text), default_time)
         with suppress(ValueError):
             return datetime.fromisoformat(text)
-        return datetime.combine(_parse_date(day_text, day_first), time.max)
+        return datetime.combine(_parse_date(day_text, day_first), default_time)
     day, hour = _parse_date(day_text, day_first), int(clock["hour"])
     if clock["half"]:
         if not 1 <= hour <= 12:
@@ -121,7 +144,7 @@ def _parse_date(text: str, day_first: bool | None) -> date:
             for number, month in enumerate(MONTHS, 1):
                 if month.startswith(match["month"]):
                     return date(_year(match["year"]), number, int(match["day"]))
-    return date.fromisoformat(text)
+    return date.fromisoformat(text.upper())  # An ISO week date needs its capital W.
 
 
 def _year(digits: str) -> int:

@@ -24,15 +24,37 @@ from autograder.grading.gradebook.nbgrader_dates import unused_dates
 from autograder.grading.gradebook.register import register
 from autograder.grading.gradebook.score_validation import validate_score
 from autograder.grading.run import same_seeds
-from autograder.grading.submissions.prepare import Prepared, prepare, submission_of
+from autograder.grading.submissions.prepare import Prepared, prepare, repair, submission_of
 from autograder.grading.submissions.record import Recorder
 from autograder.jobs import Question, QuestionGrade, Result, needs_manual_review
 from autograder.judge.cell_test_holds import hold_unclear_tests
 from autograder.judge.cell_tests import grade_test
 from autograder.notebooks.graded import insert_reports, note_version
+from autograder.notebooks.parse import UnreadableNotebook
 from autograder.notebooks.sanitize import sanitize_text_cells
 
 CHANGED = "This cell differs from the released version, so it was not graded."
+
+
+class RepairCells(NbGraderPreprocessor):
+    """A preprocessor that repairs pasted, deleted and misplaced cells as `ds101 grade` does."""
+
+    def preprocess(self, nb: NotebookNode, resources: dict[str, Any]) -> tuple[NotebookNode, dict[str, Any]]:
+        names = resources["nbgrader"]
+        course = Course.of(self.config)
+        if names["notebook"] not in course.notebook_names(names["assignment"]):  # a notebook without graded cells
+            return nb, resources
+        with open_sources(course, names["assignment"]) as sources, open_gradebook(course) as book:
+            source = next(source for source in sources if source.notebook_name == names["notebook"])
+            submitted = submission_of(source, names["student"])
+            try:
+                nb, notes, _ = repair(source, submitted)
+            except UnreadableNotebook as error:
+                notes = [str(error)]
+            # nbgrader fails on a restored cell that the gradebook does not have yet.
+            for message in (*register(source, book), *submitted.notes, *notes):
+                self.log.warning(message)
+        return nb, resources
 
 
 class SaveJudgedGrades(NbGraderPreprocessor):
@@ -55,7 +77,7 @@ class SaveJudgedGrades(NbGraderPreprocessor):
             before = book.graded(source.key, student).get(student)
             same = before is not None and submitted.has_digest(before.digest)
             grades = _judge(nb, source, same_seeds(source.questions, before) if same else source.questions)
-            prepared = prepare(source, student, submitted)  # nbgrader does not look for work in other cells.
+            prepared = prepare(source, student, submitted)  # This has the notes and the reasons for review.
             refusal = ""
             if isinstance(prepared, Prepared):
                 grades = prepared.grades(Result(student, source.lab, b"", grades, (), 0.0))
@@ -65,7 +87,7 @@ class SaveJudgedGrades(NbGraderPreprocessor):
             with book.transaction() as session:
                 recorder.write_scores(session, student, prepared, None if refusal else nb, grades)
                 recorder.store_verdicts(session, student, grades)
-                recorder.store_submission(session, student, submitted.digest, refused=refusal, notes=submitted.notes)
+                recorder.store_submission(session, student, submitted.digest, refused=refusal, notes=prepared.notes)
                 for message in (*deadlines.zone_warnings, *unused_dates(session, deadlines, source.lab)):
                     self.log.warning(message)
             neutralize_markup(Path(resources["metadata"]["path"]), source.files)

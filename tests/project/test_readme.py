@@ -51,6 +51,7 @@ def test_the_instructors_commands_give_the_sample_submission_the_documented_scor
 
     assert run.returncode == 0, run.stdout + run.stderr
     assert "Waiting for manual review: 3 written answers." in run.stdout
+    assert not re.search("restored|warning", run.stdout + run.stderr, re.I)
     (page,) = tmp_path.glob("ds101-sample/feedback/ada/*/*.html")
     assert f"Score: {points}.0 / " in page.read_text(encoding="utf-8")
     assert f"edition {NEWEST}" in page.read_text(encoding="utf-8")

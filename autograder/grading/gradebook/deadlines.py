@@ -164,16 +164,6 @@ def _format_rule(rule: DeadlineRule) -> str:
     return " ".join(sentences)
 
 
-def as_utc(text: str, zone: tzinfo = UTC) -> datetime:
-    """Convert an ISO 8601 time to UTC, assuming `zone` if it has no offset.
-
-    Raises:
-        ValueError: The text is not in ISO 8601 format.
-        OverflowError: The time is out of range.
-    """
-    return _in_utc(datetime.fromisoformat(text.replace(" +", "+").replace(" -", "-")), zone)
-
-
 def _in_utc(moment: datetime, zone: tzinfo) -> datetime:
     return (moment if moment.tzinfo else moment.replace(tzinfo=zone)).astimezone(UTC)
 

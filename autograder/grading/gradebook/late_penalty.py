@@ -10,14 +10,14 @@ from __future__ import annotations
 import math
 from datetime import UTC, datetime, timedelta
 from typing import Any
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from nbgrader.api import SubmittedNotebook
 from nbgrader.plugins import BasePlugin
 from sqlalchemy.orm import object_session
 
 from autograder.grading.course import Course
-from autograder.grading.gradebook.deadlines import DeadlineRule, as_utc
+from autograder.grading.dates import parse_submission_time
+from autograder.grading.gradebook.deadlines import DeadlineRule
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.nbgrader_dates import show_dates
 
@@ -32,12 +32,10 @@ def parse_timestamp(timestamp: str) -> datetime | None:
     >>> parse_timestamp("2026-10-13 00:30:00 +0200"), parse_timestamp("2026-10-13 00:30:00 CEST")
     (datetime.datetime(2026, 10, 12, 22, 30), None)
     """
-    local, _, zone = timestamp.rpartition(" ")
     try:
-        if "/" in zone and (moment := datetime.fromisoformat(local)).tzinfo is None:  # such as America/Los_Angeles
-            timestamp = moment.replace(tzinfo=ZoneInfo(zone)).isoformat()
-        return as_utc(timestamp.removesuffix(" UTC")).replace(tzinfo=None)
-    except (ValueError, OverflowError, OSError, ZoneInfoNotFoundError):
+        moment = parse_submission_time(timestamp)
+        return moment.astimezone(UTC).replace(tzinfo=None) if moment.tzinfo else moment
+    except (ValueError, OverflowError):
         return None
 
 

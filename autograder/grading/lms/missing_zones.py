@@ -12,6 +12,7 @@ from pathlib import Path
 from zoneinfo import ZoneInfo
 
 from autograder.grading.course import Course, short_name
+from autograder.grading.dates import parse_submission_time
 from autograder.grading.gradebook.deadlines import FILE, Deadlines
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
@@ -71,7 +72,7 @@ def _timestamps_without_zone(directory: Directory, deadlines: Deadlines, lab: st
 
 def _time_without_zone(folder: Path) -> datetime | None:
     try:
-        moment = datetime.fromisoformat(stated_time(folder))
-    except (ValueError, OSError):
+        moment = parse_submission_time(stated_time(folder))
+    except (ValueError, OverflowError, OSError):
         return None
     return None if moment.tzinfo else moment

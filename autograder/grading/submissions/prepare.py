@@ -15,6 +15,7 @@ from nbformat import NotebookNode
 
 from autograder.grading.assignments.edits import added_text, compare, is_written, name_of
 from autograder.grading.assignments.source import Source, log
+from autograder.grading.dates import AmbiguousDate, parse_submission_time
 from autograder.grading.gradebook.late_penalty import parse_timestamp
 from autograder.grading.gradebook.score_validation import apply_review_reasons, validate_score
 from autograder.grading.submissions.earlier_releases import update_unedited_cells
@@ -38,10 +39,6 @@ EDITED_LOCKED_CELL = "The student's version of the locked cell below:"
 HAS_CODE = "This task has code, but the check stopped at a `raise NotYet`."
 # The note is stored in the gradebook, and is recognized there by this fragment. Its other wording may change.
 INVALID_TIMESTAMP = f"{TIMESTAMP} can't be read, so"
-INVALID_TIMESTAMP_NOTE = (
-    f"{INVALID_TIMESTAMP} the submission counts as on time. "
-    "Write the time as YYYY-MM-DD HH:MM:SS UTC, and run `ds101 grade` again."
-)
 
 
 @dataclass(frozen=True)
@@ -152,8 +149,21 @@ def submission_of(source: Source, student: str) -> Submitted:
     submitted = read_submission(course.folder("submitted"), student, source.lab, ignore, source.labs)
     choose_notebook(submitted, source)
     if submitted.timestamp and parse_timestamp(submitted.timestamp) is None:
-        submitted.notes.append(INVALID_TIMESTAMP_NOTE)
+        submitted.notes.append(_invalid_timestamp_note(submitted.timestamp))
     return submitted
+
+
+def _invalid_timestamp_note(timestamp: str) -> str:
+    cause = ""
+    try:
+        parse_submission_time(timestamp)
+    except (ValueError, OverflowError) as error:
+        if isinstance(error, AmbiguousDate):
+            cause = f"The day and month are ambiguous: it may be {error}. "
+    return (
+        f"{INVALID_TIMESTAMP} no late penalty can be computed. {cause}"
+        "Write the time as YYYY-MM-DD HH:MM with a zone such as UTC or Europe/Berlin, and run `ds101 grade` again."
+    )
 
 
 def _files(source: Source, student_files: dict[str, bytes]) -> tuple[tuple[str, bytes], ...]:
@@ -167,8 +177,12 @@ def _files(source: Source, student_files: dict[str, bytes]) -> tuple[tuple[str, 
     return tuple(sorted({**compatible, **source.files}.items()))
 
 
-def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[str], dict[str, str]]:
-    """Return the notebook with the instructor's cells restored, notes on the changes, and reasons for review."""
+def repair(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[str], dict[str, str]]:
+    """Return the notebook with every cell in its place, notes on the changes, and reasons for review.
+
+    Raises:
+        UnreadableNotebook: The notebook is missing, damaged or for another lab.
+    """
     if submitted.notebook is None:
         raise UnreadableNotebook(submitted.reason)
     notebook, released = read_notebook(submitted.notebook), source.released
@@ -189,11 +203,18 @@ def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[
     notes += _restore_cells(notebook, source)
     review_reasons.update(unchecked_code(notebook, released, source.checks, submitted.files))
     review_reasons.update(untested_code(notebook, released, source.tests.values(), submitted.files))
+    return notebook, notes, review_reasons
+
+
+def _sanitize(source: Source, submitted: Submitted) -> tuple[NotebookNode, list[str], dict[str, str]]:
+    """Return the result of `repair`, with the released text in the locked cells."""
+    notebook, notes, review_reasons = repair(source, submitted)
     notebook = source.sanitize(notebook)
     for cell in notebook.cells:
         name = cell.metadata.get("nbgrader", {}).get("grade_id")
         if name and cell.metadata.nbgrader.get("locked"):
             cell.source = source.released_cells[name].source
+    files, provided = submitted.files | source.files, {cell.source for cell in source.released.cells}
     prompts = (cell for cell in notebook.cells if not cell.metadata.get("nbgrader", {}).get("solution"))
     embed_images(NotebookNode(cells=[cell for cell in prompts if cell.source in provided]), files)
     return notebook, notes, review_reasons

@@ -15,6 +15,7 @@ from zipfile import ZipFile
 
 from autograder.grading.course import CourseError
 from autograder.grading.names import is_notebook, mentions_lab
+from autograder.grading.spreadsheet import decode_text
 from autograder.grading.submissions import work
 from autograder.grading.submissions.repository_files import lab_files
 from autograder.grading.submissions.safe_files import (
@@ -250,9 +251,8 @@ def _contains(folder: Path, lab: str, labs: Collection[str]) -> bool:
 
 def _read_timestamp(result: Submitted, folder: int, path: str) -> None:
     try:
-        result.timestamps[path] = (
-            read_file(folder, TIMESTAMP, MAX_FILE_BYTES)[:100].decode("utf-8-sig", "replace").strip()
-        )
+        text, _ = decode_text(read_file(folder, TIMESTAMP, MAX_FILE_BYTES))
+        result.timestamps[path] = text[:100].strip()
     except FileNotFoundError:
         pass
     except Unreadable as reason:

@@ -11,6 +11,7 @@ from pathlib import Path
 import msgspec
 
 from autograder.grading.gradebook.late_penalty import parse_timestamp
+from autograder.grading.spreadsheet import decode_text
 from autograder.grading.submissions.safe_files import Unreadable, open_folder, read_file
 from autograder.grading.submissions.submission_files import TIME_RECORD, TIMESTAMP
 
@@ -68,6 +69,7 @@ def is_overridden(folder: Path, record: TimeRecord) -> bool:
 def _read_text(folder: Path, name: str) -> str:
     try:
         with open_folder(folder) as descriptor:
-            return read_file(descriptor, name, MAX_BYTES).decode("utf-8-sig", "replace").strip()
+            text, _ = decode_text(read_file(descriptor, name, MAX_BYTES))
+            return text.strip()
     except (FileNotFoundError, Unreadable):
         return ""

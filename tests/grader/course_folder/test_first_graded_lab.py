@@ -1,15 +1,20 @@
 """The first screen of the instructor's guide leads from an empty folder to a grade file with the installed packages."""
 
 import csv
+import os
 import re
+import subprocess
+import sys
 from zipfile import ZipFile
 
 import nbformat
 import pytest
-from grading_course import LAB, mutated, solved
+from course_folders import ds101, write
+from grading_course import LAB, mutated, released, solved
 from installed import create_environment
 from paths import ROOT
 
+from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.release import leaks
 from autograder.mutants import mutant_named
 from ds101 import __version__
@@ -159,3 +164,29 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, t
     assert set(environment.run("git", "ls-files", cwd=course).stdout.splitlines()) == INSTRUCTORS_FILES
     # Comparing the two dictionaries would bury a difference in a listing of thousands of files.
     assert sorted(snapshot(environment.site_packages).items() ^ installed_files.items()) == []
+
+
+@pytest.mark.extended
+@pytest.mark.grading
+@pytest.mark.sandbox
+@pytest.mark.needs("bubblewrap")
+def test_the_guides_nbgrader_commands_grade_a_pasted_cell_with_a_typed_time(tmp_path):
+    course = tmp_path / "course"
+    ds101(tmp_path, "init", course)
+    write(course / "deadlines.csv", "lab,due,timezone,percent_per_day\nlab01,2026-10-12 23:59,Europe/Berlin,25\n")
+    notebook = solved(released(), nbformat.read(ROOT / "solutions" / LAB / NOTEBOOK, as_version=4), {"encode"})
+    position = [name_of(cell) for cell in notebook.cells].index("encode")
+    pasted = released().cells[position]  # Unless this untouched copy is removed, it replaces the solution.
+    pasted.id = "pasted"
+    notebook.cells.insert(position + 1, pasted)
+    path = write(course / "submitted/ada" / LAB / NOTEBOOK, nbformat.writes(notebook))
+    path.with_name("timestamp.txt").write_text("Oct 13, 2026 9:00am Europe/Berlin\r\n", encoding="utf-16")
+    (commands,) = scripts(section("autograder/README.md", "Grade with nbgrader"))
+    environment = os.environ | {"PATH": f"{sys.prefix}/bin{os.pathsep}{os.environ['PATH']}"}
+
+    subprocess.run(["sh", "-ec", f"{commands}nbgrader export"], cwd=course, env=environment, check=True)
+
+    with (course / "grades.csv").open(encoding="utf-8") as file:
+        (row,) = csv.DictReader(file)
+    assert (row["timestamp"], row["raw_score"], row["score"]) == ("2026-10-13 07:00:00", "4.0", "3.0")
+    assert (course / "feedback/ada" / LAB / f"{LAB}.html").is_file()

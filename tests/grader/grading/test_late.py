@@ -241,3 +241,14 @@ def test_the_page_of_due_dates_announces_no_penalty_that_is_never_applied(tmp_pa
 )
 def test_a_timestamp_may_name_its_time_zone(text: str, expected: str) -> None:
     assert str(parse_timestamp(text)) == expected
+
+
+@pytest.mark.parametrize("text", ["2026-10-13 11:00 Europe/Berlin", "13.10.2026 9:00", "Oct 13, 2026 9:00am"])
+def test_a_typed_time_means_the_same_in_both_files(tmp_path: Path, text: str) -> None:
+    (rule,) = deadlines(tmp_path, f'lab,due\nlab01,"{text}"\n').rules.values()
+    assert parse_timestamp(text) == rule.due.replace(tzinfo=None) == datetime(2026, 10, 13, 9)
+
+
+@pytest.mark.parametrize("text", ["2026-10-13", "2026-10-13 UTC", "13.10.2026", '"2026-10-13 Etc/UTC"'])
+def test_a_timestamp_without_a_time_means_the_start_of_the_day(text: str) -> None:
+    assert parse_timestamp(text) == datetime(2026, 10, 13)

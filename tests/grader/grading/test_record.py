@@ -274,8 +274,15 @@ def test_an_invalid_timestamp_is_reported(recorder: Recorder, course: Course) ->
     prepared, result = judged(recorder, "ada")
     recorder.save(prepared, result)
     (note,) = recorded(course)["ada"].notes
-    assert note.startswith("timestamp.txt can't be read, so the submission counts as on time. Write the time as ")
+    assert note.startswith("timestamp.txt can't be read, so no late penalty can be computed. Write the time as ")
     assert not (course.root / "autograded" / "ada" / LAB / "timestamp.txt").exists()
+
+
+def test_an_ambiguous_timestamp_is_reported_with_both_readings(recorder: Recorder, course: Course) -> None:
+    (submit(course, "ada") / "timestamp.txt").write_text("10/12/2026 9:00am\r\n", encoding="utf-16")
+    prepared, _ = judged(recorder, "ada")
+    (note,) = prepared.notes
+    assert "The day and month are ambiguous: it may be 2026-10-12 or 2026-12-10." in note
 
 
 def test_recording_twice_changes_nothing(recorder: Recorder, course: Course) -> None:
