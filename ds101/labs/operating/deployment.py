@@ -12,7 +12,7 @@ from typing import Any
 from ds101.cluster.controller import ClusterController
 from ds101.cluster.node_process import NodeProcess
 from ds101.cluster.private_process import PrivateNodeProcess
-from ds101.errors import Ds101Error
+from ds101.errors import Ds101Error, Timeout
 from ds101.labs.operating.service import Service
 from ds101.labs.operating.traffic import Traffic
 from ds101.labs.stages.extra_messages import extended_types, with_given_type
@@ -29,6 +29,7 @@ MAX_REQUESTS = 20_000  # This bounds the history if a script calls curl in a loo
 WINDOW = 20.0  # The seconds that the page shows.
 TICK = 0.2  # The seconds between two summaries.
 TRACE_LIMIT = 5_000  # The events are summarized at each tick, so few are kept.
+MAX_SILENCE = 3.0  # The seconds after which a node that ignores commands is reported.
 MAX_CHIPS = 8
 
 
@@ -96,6 +97,7 @@ class Deployment:
     def _run(self) -> None:
         try:
             self._cluster.start()
+            self.in_background(self._notice_stuck_nodes)
             for client in self._service.clients:
                 self.in_background(self.traffic.run_client, client)
             while not self._stopped.wait(TICK):
@@ -173,6 +175,18 @@ class Deployment:
         while exits:
             node = exits.pop(0)
             self.traffic.announce(f"{node} (PID {self._pid(node)}) was killed from outside.")
+
+    def _notice_stuck_nodes(self) -> None:
+        cluster = self._cluster
+        while not self._stopped.wait(MAX_SILENCE):
+            for member in cluster.live_members():
+                periods = list(self._periods[member.id])
+                try:
+                    if member.accepts_commands:
+                        cluster.thread.run(cluster.members.ask(member, "flush", timeout=MAX_SILENCE))
+                except Ds101Error as error:  # The user may also have paused or killed the node meanwhile.
+                    if isinstance(error, Timeout) and periods == list(self._periods[member.id]):
+                        self.traffic.announce(f"{member.id} is not responding. Does its code loop forever or sleep?")
 
     def _follow_trace(self) -> None:
         nodes = self._cluster.nodes

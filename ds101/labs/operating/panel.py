@@ -90,8 +90,7 @@ class Panel:
         deployment = self._deployment
         if deployment is None or deployment.ended or not deployment.summary:
             return "down", f"{NOT_RUNNING} The panel says why."
-        status, text = deployment.traffic.ask(node, key, value)
-        return status, f"{node}: {text}"
+        return deployment.traffic.ask(node, key, value)
 
     def _ask_for_page(self, deployment: Deployment, node: str, key: str, value: str | None) -> None:
         try:

@@ -103,6 +103,8 @@ class Traffic:
         with self.lock:
             client, number = self._idle_identities.pop() if self._idle_identities else next(self._new_identities)
             query = Query(client, number, key, value)
+            if (receiver := self._service.call(node, query).node) not in self._service.on_both_sides:
+                node = receiver  # For example, lab02's reads go straight to the server.
             operation = self._begin(node, query)
             self.reply = "…"
         answer = self._attempt(node, query, operation)
@@ -111,10 +113,11 @@ class Traffic:
             self._idle_identities.append((client, number + 1))
         self.announce(f"You asked {node} {self._wording(query)}: {answer.text}")
         has_other_server = self.server not in ("", node) and not self.outage
+        text = f"{node}: {answer.text}"
         if answer.status != "served" and self._service.fails_over and has_other_server:
-            answer = Answer(answer.status, f"{answer.text} (try {self.server})")
-        self.reply = f"{node}: {answer.text}"
-        return answer
+            text += f" (try {self.server})"
+        self.reply = text
+        return Answer(answer.status, text)
 
     def _wording(self, query: Query) -> str:
         form = self._service.form

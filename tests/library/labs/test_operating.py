@@ -6,6 +6,7 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 from urllib.parse import quote, urlsplit
@@ -164,6 +165,19 @@ def test_a_client_ignores_the_students_own_messages_as_it_does_in_the_checks(sta
 
     panel = start(Talkative)
     wait_until(lambda: panel.ask("n1", "x", None) == ("served", "n1: Value(value=None)"))
+
+
+@pytest.mark.cluster
+@pytest.mark.slow
+def test_a_handler_that_never_returns_is_reported(start, monkeypatch):
+    class Stuck(ConsistentStore):
+        @on(Write)
+        def write(self, request, client):
+            threading.Event().wait()
+
+    monkeypatch.setattr("ds101.labs.operating.deployment.MAX_SILENCE", 0.3)
+    panel = start(Stuck)
+    wait_until(lambda: any("n1 is not responding" in text for _, text in panel.summary()["news"]))
 
 
 def test_a_port_that_is_in_use_is_reported(start):
