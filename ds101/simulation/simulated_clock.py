@@ -2,7 +2,7 @@
 
 Virtual time jumps exactly to a timer's due time, and rounding can make that look too soon: `(0.7 + 0.1) - 0.7 < 0.1`.
 Postponing the event would change seeded runs, so the clock corrects its reading instead. It then holds that reading
-until virtual time catches up, which keeps it monotonic and leaves later readings exact.
+until virtual time catches up, which keeps it monotonic. The readings after that are exact again.
 
 >>> time = 0.7
 >>> clock = SimulatedClock(lambda: time, strict=False)
