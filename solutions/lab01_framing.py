@@ -379,7 +379,7 @@ check("lab01", exchange, seed=seed, size=size)
 # | Name | Description |
 # |---|---|
 # | `listener.accept()` | Waits for a client and returns `(connection, address)`. |
-# | `running(serve, timeout)` | Runs your server in a separate process, and prints its PID and address: `with running(serve) as address:` |
+# | `running(serve, timeout)` | Runs your server in a separate process: `with running(serve) as address:` |
 #
 # <!-- steps of serve -->
 #
@@ -469,7 +469,7 @@ check("lab01", serve, seed=seed, size=size)
 # %% tags=["raises-exception"]
 SLICE = 1
 
-with running(serve) as address, Proxy(address) as proxy:
+with running(serve, verbose=True) as address, Proxy(address) as proxy:
     host, port = proxy.address
     print(f"proxy  PID {proxy.process.pid}  {host}:{port}")
     proxy.link(slice=SLICE)

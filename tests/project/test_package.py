@@ -163,7 +163,7 @@ def test_a_folder_with_unrelated_files_is_left_alone(python, home):
 def test_the_help_lists_only_commands_that_work_without_a_clone(python, home):
     output = run(python, home, "-m", "ds101", "--help").stdout
     offered = [line.split()[1] for line in output.splitlines() if line.startswith("│ ") and line[2].isalpha()]
-    assert offered == ["start", "progress", "check", "judge", "maelstrom"]
+    assert offered == ["start", "progress", "check", "run", "judge", "maelstrom"]
 
 
 @pytest.mark.extended

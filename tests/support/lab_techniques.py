@@ -18,9 +18,9 @@ class Technique(NamedTuple):
     rule: str = ""
 
     def parts(self):
-        # Loading runs every cell up to the last definition, so leave out the experiment, which starts processes.
-        tasks, experiment, _ = reference_source(self.lab).partition("# ## Experiment")
-        assert experiment
+        # Loading runs every cell up to the last definition, so leave out the final experiments, which are slow.
+        reference = reference_source(self.lab)
+        tasks = reference[: reference.index("# ## Experiment", reference.rindex("\ncheck("))]
         source = f"{tasks}\n# %%\nfrom ds101 import Message, Timer\n{self.code}"
         return parts_of(self.lab, source, "solution.py")
 

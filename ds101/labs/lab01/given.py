@@ -119,22 +119,25 @@ def time_left(deadline: float) -> float:
 
 
 @contextmanager
-def running(serve: Callable[[socket.socket, float], Any], timeout: float = 1.0) -> Iterator[Address]:
+def running(
+    serve: Callable[[socket.socket, float], Any], timeout: float = 1.0, *, verbose: bool = False
+) -> Iterator[Address]:
     """Run a server in a separate process for the duration of a `with` block.
 
-    This prints the server's process ID and address. If the server raises an exception, it is reported at the end of
-    the block with the line that raised it.
+    If the server raises an exception, it is reported at the end of the block with the line that raised it.
 
     Args:
         serve: The server, which is called as `serve(listener, timeout)`.
         timeout: The number of seconds that the server should wait for an idle client.
+        verbose: Whether to print the server's process ID and address.
 
     Yields:
         The address on which the server listens.
     """
     server, address = hosted(serve, timeout)
     with server:
-        print(f"server  PID {server.pid}  {address[0]}:{address[1]}")
+        if verbose:
+            print(f"server  PID {server.pid}  {address[0]}:{address[1]}")
         yield address
 
 

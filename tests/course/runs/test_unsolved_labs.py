@@ -39,4 +39,5 @@ def test_an_experiment_in_an_unmodified_lab_names_the_missing_part_in_one_line(u
     (experiment,) = [cell for cell in untouched("lab01").cells if cell.source.startswith("SLICE")]
     # The message names `exchange` or `serve`, depending on which one is reported first.
     assert "NotYet: Next: write " in text_of(experiment)
-    assert len(text_of(experiment).strip().splitlines()) == 1
+    lines = filter(None, text_of(experiment).splitlines())
+    assert [line.split()[0] for line in lines] == ["server", "proxy", "NotYet:"]

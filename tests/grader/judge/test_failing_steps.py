@@ -11,6 +11,7 @@ from autograder.judge import failing_steps
 from autograder.judge.errors import SandboxLost
 from autograder.judge.notebook import judge_notebook
 from ds101.labs.checking.export_solution import MIME, serialize_solution
+from ds101.labs.ladders import Ladder
 from ds101.labs.specification import find_lab
 
 QUESTION = Question("check", "lab01", ("encode",), 4, 1, 1, edition="1.1")
@@ -31,6 +32,17 @@ def test_the_step_is_recorded_in_an_edition_without_step_credit(in_judge_process
     (grade,) = in_judge_process(judge_notebook, *arguments, lab="lab01", few_trials=True)
     assert grade.points == 0
     assert grade.failing_steps == (("encode", LADDER.steps[0].title),)
+
+
+@pytest.mark.parametrize(("edition", "failing"), [("1.1", ""), ("1.2", ""), ("1.3", "Fail")])
+def test_a_step_of_a_later_edition_is_not_recorded(edition, failing):
+    def fails(example):
+        """Fail."""
+        example.fail("No.")
+
+    ladder = Ladder("encode")
+    ladder.step(fails, since="1.3")
+    assert failing_steps.first_failing_step(ladder, {"encode": str.encode}, edition) == failing
 
 
 def loop(*_):
