@@ -20,7 +20,7 @@ class Technique(NamedTuple):
     def parts(self):
         # Loading runs every cell up to the last definition, so leave out the final experiments, which are slow.
         reference = reference_source(self.lab)
-        tasks = reference[: reference.index("# ## Experiment", reference.rindex("\ncheck("))]
+        tasks = reference[: reference.index("\n# %%", reference.rindex("\ncheck("))]
         source = f"{tasks}\n# %%\nfrom ds101 import Message, Timer\n{self.code}"
         return parts_of(self.lab, source, "solution.py")
 
