@@ -61,14 +61,26 @@ def page(browser: Browser) -> Iterator[Page]:
 
 @pytest.fixture
 def offline_page(browser: Browser, tmp_path: Path) -> Iterator[Callable[..., Page]]:
-    """Yield a function that opens HTML in an offline page, and exposes `functions` to the page by name."""
+    """Yield a function that opens HTML in an offline page, and exposes `functions` to the page by name.
 
-    def open_html(html: str, functions: Mapping[str, Callable[..., Any]] | None = None, **options: Any) -> Page:
+    With `fake_clock=True`, the test can control the page's timers through `page.clock`.
+    """
+
+    def open_html(
+        html: str,
+        functions: Mapping[str, Callable[..., Any]] | None = None,
+        *,
+        fake_clock: bool = False,
+        **options: Any,
+    ) -> Page:
         path = tmp_path / "page.html"
         path.write_text(html, encoding="utf-8")
         page = open_page(browser, stack, offline=True, **options)
         for name, function in (functions or {}).items():
             page.expose_function(name, function)
+        if fake_clock:
+            # This must precede the page's scripts, because the fake `clearTimeout` cannot cancel a real timer.
+            page.clock.install()
         page.goto(path.as_uri())
         return page
 

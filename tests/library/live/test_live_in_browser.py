@@ -173,8 +173,7 @@ def test_a_view_rests_while_it_is_out_of_sight(opened: Callable[..., Page], runt
     ]
     progress = f"[{VIEW}.time, {VIEW}.run.count, {VIEW}.live.pending]"
     with runtime(Bully, n=2) as world:
-        page = opened(world)
-        page.clock.install()
+        page = opened(world, fake_clock=True)
         page.get_by_role("button", name="Play").click()
         for set_hidden in ways_to_hide:
             page.evaluate(set_hidden, True)
