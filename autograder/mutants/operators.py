@@ -8,15 +8,16 @@ add: `a - b` for `a + b` | return a - b
 
 The operators delete a statement, delay a storage write, change a comparison, swap `and` and `or`, drop a `not`, add one
 to a number, swap `+` and `-`, omit one recipient of a broadcast, and empty or swap the fields of a message. They also
-drop an operand of `and` or `or`, and flip a Boolean constant.
+drop an operand of `and` or `or`, and flip a Boolean constant. In a notebook's source, they change only solution cells.
 """
 
 from __future__ import annotations
 
 import ast
 import functools
+import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from itertools import pairwise
 from typing import Any
 
@@ -31,6 +32,8 @@ SWAPPED: dict[type[ast.operator], type[ast.operator]] = {ast.Add: ast.Sub, ast.S
 NOT_MUTATED = (ast.Raise, ast.JoinedStr, ast.Assert)  # These affect only error messages and type checking.
 NOT_RUN = {"annotation", "returns", "decorator_list", "type_comment"}
 EMPTY_VALUE = "type({})()"  # The empty value of the same type.
+CELL_MARKERS = ("# %%", "#%%")
+SOLUTION_METADATA = re.compile(r'"solution"\s*:\s*true')
 
 
 @functools.cache
@@ -55,11 +58,30 @@ def changes(source: str) -> Iterator[tuple[str, str]]:
 def _mutated_trees(source: str) -> Iterator[tuple[str, ast.AST]]:
     """Yield the name of each change, with a tree that has this change until the next one is requested."""
     tree, seen = ast.parse(source), Counter[str]()
+    solution_lines = _solution_lines(source)
     for where, function in _functions(tree, ""):
+        if function.lineno not in solution_lines:
+            continue
         for description in _in_place(function):
             name = f"{where}: {description}"
             seen[name] += 1
             yield name if seen[name] == 1 else f"{name} ({seen[name]})", tree
+
+
+def _solution_lines(source: str) -> Container[int]:
+    """Return the numbers of the lines in solution cells, or of all lines if the source has no such cell.
+
+    Students do not write the other cells, such as a lab's experiments, so no check could catch a change to them.
+    """
+    lines = source.split("\n")
+    numbers = set()
+    in_solution = False
+    for number, line in enumerate(lines, start=1):
+        if line.startswith(CELL_MARKERS):
+            in_solution = SOLUTION_METADATA.search(line) is not None
+        elif in_solution:
+            numbers.add(number)
+    return numbers or range(1, len(lines) + 1)
 
 
 def _functions(node: ast.AST, inside: str) -> Iterator[tuple[str, ast.FunctionDef]]:

@@ -11,6 +11,7 @@ from listed_mutants import for_each_mutant
 from autograder.mutants import Mutant, designs, equivalent_changes, labs, listed, mutant_named, mutants_of
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import replay, simulated_line, simulated_trial
+from autograder.mutants.operators import changes
 from autograder.mutants.runner import Task, report_on, run_in_workers
 from autograder.mutants.score import MIN_CAUGHT, SIMULATION, UNSCORED_LABS, scores, stale, uncaught
 from ds101.draw.failure_summary import SHORT_RUN
@@ -123,6 +124,24 @@ def test_generated_mutants_are_caught(lab: str, count: Callable[[int, int], int]
     lab_scores = list(islice(scores(lab, sample=count(1, 0)), count(1, 100)))
     missed = [f"{score.solution}, {change}" for score in lab_scores for change in score.missed]
     assert len(missed) <= (1 - MIN_CAUGHT) * sum(score.mistakes for score in lab_scores), "\n".join(missed)
+
+
+def test_the_operators_change_only_the_solution_cells_of_a_notebook() -> None:
+    source = """\
+def before_any_cell(): return 1
+# %% nbgrader={"grade": false, "solution": true}
+class Answer:
+    def method(self): return 1
+def helper(): return 1
+# %% nbgrader={"locked": true, "solution": false}
+def provided(): return 1
+# %% nbgrader={"solution":true}
+def second_answer(): return 1
+# %%
+def experiment(): return 1
+"""
+    changed_functions = {name.partition(":")[0] for name, _ in changes(source)}
+    assert changed_functions == {"Answer.method", "helper", "second_answer"}
 
 
 @pytest.mark.slow
