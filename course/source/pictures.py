@@ -1,15 +1,13 @@
-"""The pictures of the README, each drawn by the library from a real run.
+"""The README's space-time diagram, which the library draws from a real run.
 
-`make pictures` draws them again, into `course/images`. The times in them are measured, so they differ a little from
-run to run: look at them before you commit.
+`make pictures` draws it again, into `course/images`. Its times are measured, so they differ a little from run to run.
+Look at it before you commit.
 """
 
 import sys
-from collections.abc import Callable
 from pathlib import Path
 
-from ds101 import Cluster, Message, Node, Simulation, Trace, on
-from ds101.examples import Bully
+from ds101 import Cluster, Message, Node, Trace, on
 
 
 class Move(Message):
@@ -39,25 +37,11 @@ def the_reply_that_never_came() -> Trace:
     return world.trace
 
 
-def election() -> Trace:
-    """Return a run in which five nodes elect a leader, and replace it after it crashes."""
-    with Simulation(Bully, n=5, seed=7, watch=("leader",)) as world:
-        world.wait(0.055)
-        world.crash("n5")
-        world.wait(0.06)
-    return world.trace
-
-
-PICTURES: dict[str, Callable[[], Trace]] = {"the-reply-that-never-came": the_reply_that_never_came}
-MOVING: dict[str, Callable[[], Trace]] = {"election": election}
-
-
 def main(folder: Path) -> None:
     folder.mkdir(parents=True, exist_ok=True)
-    for name, run in (PICTURES | MOVING).items():
-        path = folder / f"{name}.svg"
-        path.write_text(run().svg(animated=True) if name in MOVING else run().svg(), encoding="utf-8")
-        print(f"drew {path}")
+    path = folder / "the-reply-that-never-came.svg"
+    path.write_text(the_reply_that_never_came().svg(), encoding="utf-8")
+    print(f"drew {path}")
 
 
 if __name__ == "__main__":
