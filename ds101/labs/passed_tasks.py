@@ -11,7 +11,6 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from pathlib import Path
 
-from ds101.labs.editions import includes
 from ds101.labs.specification import Effort, Lab, Property
 
 _collected: ContextVar[list[PassedTask] | None] = ContextVar("collected", default=None)
@@ -51,7 +50,7 @@ def collecting_passes() -> Iterator[list[PassedTask]]:
 
 def is_seeded(prop: Property, edition: str) -> bool:
     """Return whether a property has simulated trials, which depend on the seed."""
-    return any(stage.kind == "simulation" and includes(edition, since=stage.since) for stage in prop.stages)
+    return any(stage.kind == "simulation" and stage.runs_in(edition) for stage in prop.stages)
 
 
 def will_try_more_seeds(lab: Lab, properties: tuple[Property, ...], edition: str) -> bool:

@@ -129,7 +129,7 @@ def _digest_of_scripts(lab: Lab, parts: Parts, edition: str) -> str:
     stages = {stage.name: stage for prop in lab.properties for stage in stages_of(prop)}
     scripts = []
     for stage in stages.values():
-        if stage.kind != "simulation" or not includes(edition, since=stage.since):
+        if stage.kind != "simulation" or not stage.runs_in(edition):
             continue
         for trial in islice(stage.trials(Random(1), 1), 2):
             if trial.script is not None:
