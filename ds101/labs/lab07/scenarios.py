@@ -32,7 +32,7 @@ from ds101.trials.fault_types import (
     FaultType,
     Window,
 )
-from ds101.trials.scales import similar_strings
+from ds101.trials.scales import log_int, similar_strings
 from ds101.trials.trial import Settings
 from ds101.units import Seconds
 from ds101.world.faults import ANY_NODE
@@ -79,6 +79,7 @@ STUCK = 1_000.0
 
 MAX_STRAGGLERS = 4  # With many more, a coordinator that tries the workers in turn could miss the deadline.
 SLOW_SURVIVOR_CHANCE = 0.6  # The only worker that never crashes stalls for a while.
+SLOW_NETWORK_CHANCE = 0.6  # A round trip takes about a timeout, so reports race with timers and with each other.
 TASK_DURATION = 0.005  # The approximate number of seconds in which a real worker executes a task in the simulation.
 FOUR_HEALTHY_WORKERS = {**WORD_COUNT, "workers": 4, "task_times": 4 * (HEALTHY,), "sequential": True}
 
@@ -205,20 +206,26 @@ def coordinator_alone(random: Random) -> System:
     return replace(system, crashable=[COORDINATOR])
 
 
+def _doomed_settings(splits: int, parts: int, timeout: Seconds, doomed: Sequence[str]) -> dict[str, Any]:
+    """Return the settings of a job whose workers are the ones in `doomed`, which will stay down, and one survivor."""
+    workers = len(doomed) + 1
+    return {
+        "job": "count",
+        "splits": splits * [()],
+        "parts": parts,
+        "timeout": timeout,
+        "workers": workers,
+        "task_times": workers * [HEALTHY],
+        "doomed": doomed,
+    }
+
+
 def lost_workers(random: Random) -> System:
     """Workers that crash during the job and stay down, until one is left. That one may have been slow earlier."""
     workers = worker_names(random.randint(2, MAX_STRAGGLERS + 1))
     survivor, *doomed = random.sample(workers, len(workers))
     timeout = random.choice((0.03, 0.5))
-    settings = {
-        "job": "count",
-        "splits": random.randint(1, 13) * [()],
-        "parts": random.randint(1, 13),
-        "timeout": timeout,
-        "workers": len(workers),
-        "task_times": len(workers) * [HEALTHY],
-        "doomed": doomed,
-    }
+    settings = _doomed_settings(random.randint(1, 13), random.randint(1, 13), timeout, doomed)
     # The last crash comes after the survivor has recovered, so some worker is healthy at all times.
     last_crash = round(random.uniform(0.2, 3.5) * timeout, 6)
     times = [last_crash, *(round(random.uniform(0, last_crash / 2), 6) for _ in doomed[1:])]
@@ -228,6 +235,56 @@ def lost_workers(random: Random) -> System:
         faults += begin_and_end(begin, round(0.9 * last_crash, 6), "pause", survivor, number=len(faults))
     system = _job(settings, timeout / 5, max_timeouts=1)
     return replace(system, max_operations=1, faults=(), fixed_faults=faults, crashable=())
+
+
+def _short_faults(random: Random, workers: Sequence[str], end: Seconds, timeout: Seconds) -> list[FaultEvent]:
+    """Draw faults of any type that are over by `end`. Most last long enough for a task to time out."""
+    faults: list[FaultEvent] = []
+    for _ in range(random.randint(0, 3)):
+        worker = random.choice(workers)
+        link = (COORDINATOR, worker)
+        kinds = (
+            *(kind.among(worker) for kind in (PAUSE, PAUSE, CRASH)),
+            *(kind.among(*link) for kind in (*PARTITIONS, random.choice((PAUSE, CRASH)))),
+            *(kind.between(link) for kind in (DELAY, *random.sample(UNRELIABLE_LINKS, 2))),
+        )
+        begin = random.choice((0.0, random.uniform(0, 0.7) * end))
+        duration = random.uniform(0.5, 2.5) * timeout
+        window = Window(round(begin, 6), round(min(end, begin + duration), 6), timeout)
+        events = random.choice(kinds).draw(random, link, window)
+        faults += [replace(event, fault=len(faults) + event.fault) for event in events]
+    return faults
+
+
+def combined_faults(random: Random) -> System:
+    """Faults at any node or link, after which every worker but one crashes and stays down.
+
+    Any worker can be the survivor, so the coordinator must not have lost track of one during the earlier faults.
+    """
+    workers = worker_names(random.choice((2, 2, 2, 2, 3, 3, 4, MAX_STRAGGLERS + 1)))
+    survivor, *doomed = random.sample(workers, len(workers))
+    timeout = random.choice((0.03, 0.5))
+    splits = log_int(random, 1, 13)
+    parts = max(random.randint(1, 13), random.randint(1, 13))  # A short job would often be over before the crashes.
+    settings = _doomed_settings(splits, parts, timeout, doomed)
+
+    is_slow = random.random() < SLOW_NETWORK_CHANCE
+    timeouts = random.uniform(2, 6) if is_slow else random.uniform(0.2, 3.5)
+    end = round(timeouts * timeout, 6)
+    early_count = random.randrange(len(doomed))
+    early, late = doomed[:early_count], doomed[early_count:]
+    # The workers that crash early have no other faults, whose end could restart them.
+    faults = _short_faults(random, [survivor, *late], end, timeout)
+    if is_slow:
+        jitter = round(random.uniform(0.6, 1.2) * timeout, 6)
+        for worker in workers:
+            faults += begin_and_end(0.0, end, "one link", COORDINATOR, worker, ("jitter", jitter), number=len(faults))
+    for worker in doomed:
+        at = random.uniform(0, end) if worker in early else end + random.uniform(0.01, 0.5) * timeout
+        faults.append(FaultEvent(round(at, 6), "crash", (worker,), len(faults)))
+    system = _job(settings, timeout / 5, max_timeouts=1)
+    # The audit's own timeout covers the deadline, so a finished job need not wait for it.
+    return replace(system, max_operations=1, faults=(), fixed_faults=faults, crashable=(), settle=0.0)
 
 
 def speedup(random: Random) -> System:

@@ -106,6 +106,13 @@ COORDINATOR_STAGES = (
         FullTrials(scenarios.lost_workers, 40),
         display_name="simulation, workers that stay down",
         since="1.4",
+        until="1.4",
+    ),
+    _coordinator_alone.simulation(
+        "combined faults",
+        FullTrials(scenarios.combined_faults, 140),
+        display_name="simulation, workers that stay down",
+        since="1.5",
     ),
     REAL_COORDINATOR,
 )
