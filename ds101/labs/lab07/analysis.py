@@ -100,6 +100,18 @@ def first_reports(run: Run) -> dict[Task, Seconds]:
     return times
 
 
+def unused_workers(run: Run) -> list[str]:
+    """Return the running workers if the coordinator assigned tasks after the faults, but only to crashed ones."""
+    if not run.down:
+        return []
+    stable = stable_since(run)
+    sends = (event for event in run.trace if (event.kind, event.type, event.node) == ("send", "Task", COORDINATOR))
+    assignees = {send.dst for send in sends if send.at > stable}
+    if not assignees or not assignees <= run.down:
+        return []
+    return [node for node in run.classes if node not in (COORDINATOR, FILES, *run.down)]
+
+
 def overdue_client(run: Run) -> str:
     """Describe a client that the coordinator did not notify in time, or return an empty string."""
     if (call := _overdue_call(run)) is None:

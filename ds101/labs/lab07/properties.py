@@ -28,6 +28,7 @@ from ds101.labs.lab07.analysis import (
     stalled_task,
     task_of,
     time_limit,
+    unused_workers,
 )
 from ds101.labs.lab07.given import COORDINATOR, FILES, Finished, Pair, Task, group
 from ds101.labs.lab07.harness import MAX_FILLED_PARTS, RANDOM_KEYS, FileServer, Memory, There, Where, keys_of
@@ -450,15 +451,18 @@ def straggler_tolerance(run: Run) -> CheckResult:
         return broken(headline, rule=EVERY_TASK_RUNS, about=answered)
     end = min(finished, run.ended_at)
     limit = time_limit(run)
+    cause = ""
+    if unused := " or ".join(unused_workers(run)):
+        cause = f"\nAfter the faults, the coordinator assigned tasks only to crashed workers, and none to {unused}."
     if end > limit and end > (due := stable_since(run) + limit):
         return broken(
-            f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.",
+            f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.{cause}",
             evidence=Span(0.0, due),
             rule=TASKS_REASSIGNED,
             about=stalled_task([event for event in run.trace if event.at <= due], task),
         )
     if error := overdue_client(run):
-        return broken(error, rule=CLIENTS_NOTIFIED, about=overdue_reply(run))
+        return broken(error + cause, rule=CLIENTS_NOTIFIED, about=overdue_reply(run))
     return holds() if is_answered else inconclusive("No client received Finished.")
 
 

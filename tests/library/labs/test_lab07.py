@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from paths import SAMPLES
 
 from autograder.mutants import parts_of, reference, reference_source
 from ds101 import Cluster, Simulation
@@ -21,9 +22,11 @@ from ds101.labs.lab07.properties import (
     straggler_tolerance,
     task_completion,
 )
+from ds101.labs.loading.submission import parts_in
 from ds101.labs.specification import Property
 from ds101.model.type_discovery import discover_types
-from ds101.trials import Run, TraceBuilder
+from ds101.trials import Run, TraceBuilder, Trial
+from ds101.trials.fault_schedule import FaultEvent, FaultSchedule, begin_and_end
 from ds101.verdict import Verdict
 
 NODES = deploy(RoundRobinCoordinator, [SequentialWorker, SequentialWorker], splits=[[("page", "the cat")]])
@@ -175,6 +178,16 @@ def test_a_client_must_be_notified_by_the_deadline_unless_the_coordinator_crashe
     assert not headline_of(straggler_tolerance, *events, seconds=5)
     assert not headline_of(straggler_tolerance, *events, ("n1",), seconds=6)
     assert not headline_of(straggler_tolerance, *events, ("n1", "ada.1", Finished()), seconds=6)
+
+
+def test_a_missed_deadline_names_the_running_worker_that_the_coordinator_has_forgotten() -> None:
+    _, worker, coordinator = parts_in(SAMPLES / "bugs/lab07_forgets_a_worker.py", "lab07")
+    # n2's report arrives just after its task has passed to n3.
+    late_report = begin_and_end(0.0, 0.1, "one link", "n2", "n1", ("delay", 0.495), ("one_way", True))
+    faults = FaultSchedule((*late_report, FaultEvent(0.506, "crash", ("n2",), 2)), 1.0)
+    trial = Trial(None, seconds=10.0, faults=faults, latency=(0.001, 0.001), settings={"doomed": ["n2"]})
+    run = trial.run(deploy(coordinator, 2 * [worker], splits=PAGES[:2], parts=3))
+    assert "only to crashed workers, and none to n3." in straggler_tolerance.check(run).headline
 
 
 RETRIES = 60 * [("n1", "n2", MAP)]  # They span more than the task timeout.
