@@ -131,8 +131,41 @@ class InsistInGroups(Insist, frozen=True):
     """Insist at nodes that need not be a majority of all nodes. The check has to decide whether they owed a reply."""
 
 
+class BeginWalk(_Step, frozen=True):
+    """Keep each further message between nodes from arriving, until a `Deliver` step names it."""
+
+
+class EndWalk(_Step, frozen=True):
+    """Let new messages arrive by themselves again. Those that are still undelivered never arrive."""
+
+
+class Deliver(_Step, frozen=True):
+    """Deliver a message that was sent during a walk.
+
+    `request` is the number of the request that led to it, or 0 if a timer or a fault did. `age` is the number of later
+    messages for which the other four fields are the same.
+    """
+
+    src: str
+    dst: str
+    type: str
+    request: int
+    age: int
+
+
+class Fire(_Step, frozen=True):
+    """Wait until a node's next timer is due, and let its overdue timers fire even if they are postponed."""
+
+    node: str
+
+
+class SendInstead(Send, frozen=True):
+    """Send a new request, for which the client gives up its previous one if that has no reply."""
+
+
 Fault = Connect | Separate | Timers | Lose | LoseValue | Restart | CrashAt | Redeliver
-Step = Fault | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
+WalkStep = BeginWalk | EndWalk | Deliver | Fire | SendInstead
+Step = Fault | WalkStep | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
 
 
 @dataclass

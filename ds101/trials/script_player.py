@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from itertools import cycle
 from sys import maxsize
@@ -24,6 +24,7 @@ from ds101.simulation.stale_messages import OldMessage
 from ds101.trials import script as steps
 from ds101.trials.run import Audit
 from ds101.trials.script import Script, Step
+from ds101.trials.undelivered_messages import UndeliveredMessages
 from ds101.trials.workload import BACKOFF
 from ds101.units import Seconds
 from ds101.world.base import ActiveFault
@@ -32,6 +33,7 @@ from ds101.world.faults import ANY_NODE, Drop
 
 # An operation that begins at the instant of a reply would count as concurrent with it, which would hide a stale read.
 PAUSE_AFTER_REPLY = 1e-6  # In seconds.
+WALK_TICK = 1e-4  # The seconds that pass after each step of a walk.
 
 
 @dataclass
@@ -42,6 +44,7 @@ class Request:
     number: int
     message: Any
     answered_at: Seconds | None = None
+    attempts: list[PendingCall] = field(default_factory=list)
 
 
 class ScriptPlayer:
@@ -53,6 +56,7 @@ class ScriptPlayer:
         latest: The most recent request of each client.
         audits: The outcome of each `Insist` step.
         leader: The node that ended the latest `AwaitLeader` step or replied most recently, if any.
+        undelivered: The messages that wait for a `Deliver` step.
         on_send: Called for each message between nodes.
         on_site: Called at each crash site. If it returns True, the node crashes, and the crash becomes a step.
     """
@@ -65,6 +69,7 @@ class ScriptPlayer:
         self.latest: dict[str, Request] = {}
         self.audits: list[Audit] = []
         self.leader = ""
+        self.undelivered = UndeliveredMessages()
         self.on_send: SendListener = lambda envelope, trigger: None
         self.on_site: CrashProbe = lambda node, site: False
         self._engine = engine_of(world)
@@ -122,6 +127,7 @@ class ScriptPlayer:
         self.performed.append(step)
         self._has_crashed = False
         self._visits.clear()
+        self.undelivered.begin_step(step)
         match step:
             case steps.Connect(nodes):
                 self._connect(nodes)
@@ -139,6 +145,8 @@ class ScriptPlayer:
                 self._planned_crashes[node, CrashSite(*site)] = skip
             case steps.Redeliver():
                 self._redeliver(step)
+            case steps.SendInstead():
+                self._send_instead(step)
             case steps.Send():
                 self._send(step)
             case steps.Wait(seconds):
@@ -149,6 +157,38 @@ class ScriptPlayer:
                 self._await_leader(step)
             case steps.Insist():
                 self._insist(step)
+            case steps.BeginWalk():
+                self._engine.network.scheduler = self.undelivered.add
+            case steps.EndWalk():
+                self._engine.network.scheduler = None
+            case steps.Deliver():
+                self._deliver(step)
+            case steps.Fire(node):
+                self._fire(node)
+        if self._engine.network.scheduler is not None and not isinstance(step, steps.CrashAt):
+            self._run(WALK_TICK, lambda: False)
+
+    # Walks
+
+    def _deliver(self, step: steps.Deliver) -> None:
+        network = self._engine.network
+        if envelope := self.undelivered.take(step):
+            network.queue.at(self.world.now, network.arrive, envelope)
+
+    def next_timers(self) -> dict[str, Seconds]:
+        """Return the time at which the next timer is due, for each node that has one."""
+        machines = self._engine.network.machines.values()
+        return {node.id: min(timer.at for timer in node.timers.values()) for node in machines if node.timers}
+
+    def _fire(self, node: str) -> None:
+        due = self.next_timers().get(node)
+        if due is None:
+            return
+        self._run(max(0.0, due - self.world.now), lambda: False)
+        if node not in self._punctual:
+            self.world.release_timers(node)
+            self._run(WALK_TICK, lambda: False)
+            self.world.postpone_timers(node)
 
     # Faults
 
@@ -225,10 +265,19 @@ class ScriptPlayer:
             self.requests[step.client, step.number] = self.latest[step.client] = request
         self._attempt(request, step.node)
 
+    def _send_instead(self, step: steps.SendInstead) -> None:
+        if previous := self.latest.pop(step.client, None):
+            for call in previous.attempts:
+                call.give_up()
+        # The order of an audit's messages must stay the same when shrinking removes earlier steps.
+        self._engine.network.links.random.seed(step.number)
+        self._send(step)
+
     def _attempt(self, request: Request, node: str) -> None:
         """Send a request to a node. The call never times out, so a late reply counts too."""
         call = self.world.client(request.client).start(node, request.message)
         call.when_done(partial(self._receive, request, call))
+        request.attempts.append(call)
         self._recent_calls.append(call)
 
     def _receive(self, request: Request, call: PendingCall) -> None:

@@ -8,7 +8,8 @@ from ds101.labs.stages.discard_output import discard_output
 
 def new_stages(properties):
     stages = {stage.name: stage for prop in properties for stage in prop.stages}
-    return [stage for stage in stages.values() if stage.since != FIRST and stage.runs_in(NEWEST)]
+    graded = [stage for stage in stages.values() if stage.runs_in(NEWEST) and not stage.extra_seeds_only]
+    return [stage for stage in graded if stage.since != FIRST]
 
 
 def failures_in_new_stages(lab, parts, task="", seed=1, first_only=False):

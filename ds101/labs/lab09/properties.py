@@ -13,7 +13,7 @@ from ds101.labs.lab09.analysis import (
     verdict,
     without_heartbeats,
 )
-from ds101.labs.lab09.stages import RECOVERY_STAGES, REPLICA_STAGES, STORE_STAGES
+from ds101.labs.lab09.stages import RECOVERY_SAFETY_STAGES, RECOVERY_STAGES, REPLICA_STAGES, STORE_STAGES
 from ds101.labs.specification import property_of
 from ds101.trials import Run
 
@@ -124,6 +124,7 @@ def recovery(run: Run) -> CheckResult:
     title="deduplication after state transfer",
     hint="A client retries a request that was executed before this server became the backup. How does the server "
     "recognize it?",
+    stages=RECOVERY_SAFETY_STAGES,
 )
 def deduplication(run: Run) -> CheckResult:
     """A put or append takes effect at most once, and its retries get the same reply from every later primary."""
@@ -135,6 +136,7 @@ def deduplication(run: Run) -> CheckResult:
     title="linearizability across views",
     hint="What does a delayed or duplicated message from this view or an earlier one do to each server? Does the "
     "backup have every acknowledged write when it calls ready()?",
+    stages=RECOVERY_SAFETY_STAGES,
 )
 def linearizability_across_views(run: Run) -> CheckResult:
     """Through any number of view changes, no acknowledged write is lost, no deposed primary serves a request, and the

@@ -31,6 +31,7 @@ from ds101.labs.lab10.stages import (
     AVAILABLE,
     AVAILABLE_STAGES,
     CONSISTENT,
+    CONSISTENT_SAFETY_STAGES,
     CONSISTENT_STAGES,
     LATE_REPLIES,
     MODEL_CHECK_STAGES,
@@ -112,7 +113,7 @@ def with_refusals_resolved(history: History) -> Iterator[Operation]:
     "return an older one? Can two writes get the same tag, or can a late message or a crash take a replica back "
     "to an older value? Can a reply from before a restart have the same `op` as a new operation?",
     needs=(CONSISTENT,),
-    stages=(*MODEL_CHECK_STAGES, LATE_REPLIES, *CONSISTENT_STAGES),
+    stages=(*MODEL_CHECK_STAGES, LATE_REPLIES, *CONSISTENT_SAFETY_STAGES),
     trace_filter=_shortened,
 )
 def linearizability(run: Run | View) -> CheckResult:
