@@ -28,7 +28,7 @@ from ds101.trials.fault_types import (
     Window,
 )
 from ds101.trials.reductions import with_smaller_field
-from ds101.trials.scales import boundary_integer, log_int, similar_strings
+from ds101.trials.scales import boundary_integer, log_int, similar_strings, subset
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY_NODE
@@ -254,6 +254,19 @@ def idle_after_restart(task: Task, updates: Updates, random: Random) -> System:
         for _ in range(random.randint(1, 2)):
             faults += begin_and_end(round(at, 6), round(at + LONG_PERIOD, 6), "crash", node, number=len(faults))
             at += random.uniform(1.1, 2.5) * LONG_PERIOD
+    return replace(system, fixed_faults=faults)
+
+
+def restarts_after_recovery(task: Task, updates: Updates, random: Random) -> System:
+    """Updates that spread after a fault, and then a restart of some nodes, whose peers may think them up to date."""
+    nodes = node_names(random.choice((2, 3, 3, 4)))
+    system = _scripted(task(random, len(nodes)), _two_batches(random, updates, subset(random, nodes)))
+    healed_at = 2 * PHASE
+    faults = random.choice((*PARTITIONS, LOSS)).draw(random, nodes, Window(PHASE, healed_at, LONG_PERIOD))
+    quiet_until = healed_at + random.uniform(0.2, 1) * CONVERGENCE_ROUNDS * LONG_PERIOD
+    for node in random.sample(nodes, random.randrange(1, len(nodes))):
+        at = quiet_until + random.uniform(0, 2) * LONG_PERIOD
+        faults += begin_and_end(round(at, 6), round(at + LONG_PERIOD, 6), "crash", node, number=len(faults))
     return replace(system, fixed_faults=faults)
 
 
