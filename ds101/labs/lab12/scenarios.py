@@ -306,6 +306,34 @@ def interrupted_term_changes(random: Random) -> System:
     )
 
 
+def busy_leader(random: Random) -> System:
+    """`Raft` wins its second election, and then receives copies of one message after another.
+
+    They arrive more than once per heartbeat interval. None has a higher term, so none may hold up the heartbeats.
+    """
+    subject, *peers = node_names(random.choice((3, 4, 5)))  # n1 has the best log, so every peer may vote for it.
+    rival = random.choice(peers)
+    won = tuple(rival if peer == rival else subject for peer in peers)
+    lost = _ballots(random, peers, subject, win_chance=1.0)
+    timing = _timing(random)
+    shortest, longest = timing["ELECTION_TIMEOUT"]
+    gap = random.uniform(0.4, 0.8) * timing["HEARTBEAT_INTERVAL"]
+    messages = [(REQUEST, 0), (REQUEST, -1), (HEARTBEAT, -1), (GRANT, 0), (REFUSAL, 0), (REPLY, 0)]
+    calls: list[Call] = []
+    for kind, offset in random.sample(messages, len(messages)):
+        for _ in range(round(1.5 * shortest / gap)):
+            action = PeerAction(kind, offset, "", _any_sender(random), copies=1, rival_copies=0)
+            calls.append(TimedCall(peers[0], action, shortest, at=round(3 * longest + len(calls) * gap, 6)))
+    return System(
+        nodes=[subject, *peers],
+        unit=shortest,
+        settings={**timing, "PART": "Raft", "SUBJECT": subject, "BALLOTS": [won, lost]},  # The first term is odd.
+        fixed_workload={"ada": calls},
+        settle=longest,
+        latency=(shortest / 200, shortest / 60),
+    )
+
+
 def smaller_actions(trial: Trial) -> Iterator[Trial]:
     """Yield trials in which the peers skip fewer terms or send fewer copies of a message."""
     yield from with_smaller_field(trial, PeerAction, "offset", (1, -1, *LARGE_OFFSETS))
