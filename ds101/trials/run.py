@@ -40,12 +40,14 @@ class Audit(NamedTuple):
         began: The time at which the period began.
         ended: The time at which the last reply arrived, or at which the deadline had passed.
         unanswered: The request that had no reply by the deadline, or None.
+        others: The number of other clients that were still retrying at that time.
     """
 
     nodes: tuple[str, ...]
     began: Seconds
     ended: Seconds
     unanswered: Any
+    others: int = 0
 
 
 class _SentMessages(Iterator[Sent]):

@@ -131,6 +131,12 @@ class InsistInGroups(Insist, frozen=True):
     """Insist at nodes that need not be a majority of all nodes. The check has to decide whether they owed a reply."""
 
 
+class RetryTogether(_Step, frozen=True):
+    """In later `Insist` steps, let all clients retry at once, each at the next node after every `timeout` seconds."""
+
+    timeout: Seconds
+
+
 class BeginWalk(_Step, frozen=True):
     """Keep each further message between nodes from arriving, until a `Deliver` step names it."""
 
@@ -165,7 +171,7 @@ class SendInstead(Send, frozen=True):
 
 Fault = Connect | Separate | Timers | Lose | LoseValue | Restart | CrashAt | Redeliver
 WalkStep = BeginWalk | EndWalk | Deliver | Fire | SendInstead
-Step = Fault | WalkStep | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups
+Step = Fault | WalkStep | Send | Wait | AwaitReplies | AwaitLeader | Insist | InsistInGroups | RetryTogether
 
 
 @dataclass

@@ -85,6 +85,7 @@ class ScriptPlayer:
         self._planned_crashes: dict[tuple[str, CrashSite], int] = {}
         self._visits = Counter[tuple[str, CrashSite]]()  # During the current step.
         self._has_crashed = False  # Whether a node has crashed inside a handler during the current step.
+        self._common_timeout: Seconds = 0.0  # If this is 0, the clients that insist do so one at a time.
         self._awaited: steps.AwaitLeader | None = None
         self._heard: set[str] = set()  # The nodes that a peer has responded to during the current step.
 
@@ -157,6 +158,8 @@ class ScriptPlayer:
                 self._await_leader(step)
             case steps.Insist():
                 self._insist(step)
+            case steps.RetryTogether(timeout):
+                self._common_timeout = timeout
             case steps.BeginWalk():
                 self._engine.network.scheduler = self.undelivered.add
             case steps.EndWalk():
@@ -337,8 +340,14 @@ class ScriptPlayer:
             request = waiting[0]
             waited = self.world.now - progress_at
             if waited >= step.seconds:
-                self.audits.append(Audit(nodes, began, self.world.now, unanswered=request.message))
+                others = len(waiting) - 1 if self._common_timeout else 0
+                self.audits.append(Audit(nodes, began, self.world.now, request.message, others))
                 return
+            if self._common_timeout:
+                self._retry_together(waiting, nodes)
+                if any(map(_is_answered, waiting)):
+                    progress_at = self.world.now
+                continue
             self._attempt(request, node)
             self._run(self._script.retry_interval + BACKOFF * waited, partial(_is_answered, request))
             if _is_answered(request):
@@ -346,6 +355,16 @@ class ScriptPlayer:
             else:
                 node = next(turns)
         self.audits.append(Audit(nodes, began, self.world.now, unanswered=None))
+
+    def _retry_together(self, requests: list[Request], nodes: tuple[str, ...]) -> None:
+        """Let each client try every node once. They are staggered, so that a node gets requests at a steady rate."""
+        for turn in range(len(requests)):
+            for position, node in enumerate(nodes):
+                lag = position * len(requests) // len(nodes)
+                request = requests[turn - lag]
+                if not _is_answered(request):
+                    self._attempt(request, node)
+                self._run(self._common_timeout / len(requests), lambda: False)
 
     def _end_faults_among(self, nodes: tuple[str, ...]) -> None:
         self._planned_crashes.clear()

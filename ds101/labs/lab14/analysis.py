@@ -407,9 +407,10 @@ MAX_GROWTH_IN_BYTES = 20_000  # Otherwise, a large constant would hide any growt
 
 def check_growth(run: Run) -> CheckResult:
     """Compare each node's peak size in the last requests of a run with its peak size in the first ones."""
+    has_losses = "loss" in run.settings or "outages" in run.settings
     if problem := unanswered_request(run):
         # No deadline applies while messages are being lost.
-        return inconclusive(problem) if "loss" in run.settings else broken(problem)
+        return inconclusive(problem) if has_losses else broken(problem)
     sizes: dict[str, list[tuple[int, int]]] = {}  # For each node, the number of requests so far and the size.
     total = 0
     for operation in run.history:
@@ -417,7 +418,7 @@ def check_growth(run: Run) -> CheckResult:
             total = operation.request.number
         elif isinstance(operation.reply, Measured):
             sizes.setdefault(operation.node, []).append((total, operation.reply.size))
-    if "loss" in run.settings:
+    if has_losses:
         return _check_lasting_growth(run, sizes, total)
     for node, measurements in sizes.items():
         early = max(size for requests, size in measurements if requests <= WINDOW)
@@ -445,13 +446,23 @@ def _check_lasting_growth(run: Run, sizes: dict[str, list[tuple[int, int]]], tot
     for node, measurements in sizes.items():
         late = min((size for requests, size in measurements if requests > WINDOW), default=0)
         if late > size_limit(early):
-            outage = f", and {join_names(sorted(run.down))} was down from {CRASH_AT:g} s on" if run.down else ""
             return broken(
                 f"The nodes' states peaked at {early:,} bytes in the first {WINDOW} requests, "
                 f"but that of {node} stayed at {late:,} bytes or more in the last {WINDOW} of {total:,}. "
-                f"The network lost {run.settings['loss']:.1%} of the messages between nodes{outage}."
+                f"{_describe_losses(run, node)}"
             )
     return holds()
+
+
+def _describe_losses(run: Run, node: str) -> str:
+    """Describe the faults of a growth trial, whose run a report does not show."""
+    if "loss" in run.settings:
+        outage = f", and {join_names(sorted(run.down))} was down from {CRASH_AT:g} s on" if run.down else ""
+        return f"The network lost {run.settings['loss']:.1%} of the messages between nodes{outage}."
+    requests = (operation for operation in run.history if isinstance(operation.request, Request))
+    is_called = any(operation.node == node and operation.request.number > WINDOW for operation in requests)
+    clients = "" if is_called else f", and no client called {node} again"
+    return f"After request {WINDOW}, all nodes but one were briefly cut off, one at a time{clients}."
 
 
 def check_deletion(run: Run) -> CheckResult:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any
+from typing import Any, ClassVar
 
 from ds101.checks.result import CheckResult
 from ds101.errors import MessageStorm
@@ -52,6 +52,7 @@ class SimulationStage(TrialStage):
     abandons_scripts: bool = field(default=True, kw_only=True, compare=False, repr=False)
     limits_traffic: bool = field(default=False, kw_only=True, compare=False, repr=False)
     kind = "simulation"
+    max_events: ClassVar[int] = MAX_EVENTS
 
     @property
     def simulated(self) -> SimulationStage:
@@ -85,7 +86,7 @@ class SimulationStage(TrialStage):
         return LabSimulation(
             *arguments,
             latency=trial.latency,
-            most_events=MAX_EVENTS,
+            most_events=self.max_events,
             allows_polling=allows_polling,
             limits_traffic=self.limits_traffic,
             **options,

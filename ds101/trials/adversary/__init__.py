@@ -5,6 +5,7 @@
 - base_director.py   what all directors share
 - director.py        the tactics of one trial
 - retry_director.py  the tactics of a trial that insists on every unanswered request
+- load_director.py   the tactics of a trial in which many clients keep retrying at once
 - walks.py           `Walks`, in which a random scheduler chooses each event, for any protocol
 - style.py           how often one trial uses each tactic
 - crashes.py         the storage writes after which nodes crash

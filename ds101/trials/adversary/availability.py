@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
-from ds101.text import join_names
+from ds101.text import counted, join_names
 from ds101.trials.fault_timeline import Span
 from ds101.trials.run import Audit, Run
 from ds101.units import Seconds
@@ -32,6 +32,8 @@ def available(run: Run) -> CheckResult:
     responses = {type(attempt.reply).__name__ for attempt in attempts if attempt.outcome == "ok"}
     if responses:
         headline += f" It received only {join_names(sorted(responses))}. Such a response does not complete a request."
+    if audit.others:
+        headline += f" Meanwhile, {counted(audit.others, 'other client')} kept retrying without a reply."
     span = Span(0.0, audit.began + min(waited, SHOWN_SECONDS))
     # A redirect may be correct, so only an attempt that got no response identifies an event.
     ignored = [attempt for attempt in attempts if attempt.outcome in ("info", "open") and attempt.began < span.end]

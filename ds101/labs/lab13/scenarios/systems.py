@@ -24,12 +24,13 @@ from ds101.labs.numbered_requests import AGAIN, NEXT
 from ds101.labs.stages.student_nodes import Measure
 from ds101.trials import Service, System, Trial, Turn
 from ds101.trials import fault_types as faults
+from ds101.trials.adversary.load_director import on_steady_network
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
-from ds101.trials.workload import RetriedCall
+from ds101.trials.workload import RetriedCall, TimedCall
 from ds101.world.faults import ANY
 
 # The operations, value domains and permitted faults for a leader among test peers and for a whole cluster.
@@ -301,6 +302,24 @@ def lost_follower_trials(random: Random, size: int) -> Iterator[Trial]:
     yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, crash_at))
 
 
+def returning_follower_trials(random: Random, size: int) -> Iterator[Trial]:
+    """Yield the short growth trial with a follower that misses some compactions, and that no client ever calls.
+
+    It returns before the first measurement, so whatever it keeps of a snapshot is part of its early size too.
+    """
+    absent = random.choice(("n2", "n3"))
+    crash_at = round(3 * FAST.max_timeout, 6)
+    restart_at = round(2 * RECOVERY_TIMEOUTS * FAST.max_timeout, 6)
+    outage = begin_and_end(crash_at, restart_at, "crash", absent, number=1)
+    events = FaultEvent(0.0, "partition", (("n2",), ("n3",))), *outage
+    trial = next(growth_trials(random, size))
+    calls = _growth_calls(2 * FEW_REQUESTS, node_names(3))
+    missed = random.randint(45, 75)  # The client makes this many calls, and then waits for the follower to catch up.
+    resume_at = round(restart_at + REPLICATION_INTERVALS * FAST.heartbeat, 6)
+    calls[missed] = TimedCall(STUDENT, calls[missed].request, calls[missed].timeout, at=resume_at)
+    yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, restart_at))
+
+
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
     """Return `total` requests, with measurements of the running nodes shortly before `FEW_REQUESTS` and `total`."""
     first = Request("ada", 1, "x")
@@ -399,3 +418,15 @@ def cluster_with_all_faults(random: Random, compacts: bool = False) -> System:
 def store_of_any_size(random: Random, compacts: bool = False) -> Service:
     """A cluster of three to seven nodes. Most are small, because those are faster to simulate."""
     return replace(store(random, compacts), nodes=random.choice((*SIZES, *[3] * 8)))
+
+
+# With this timing, the deadline is still over `RECOVERY_TIMEOUTS`, but a busy minute has few enough events.
+LOAD_TIMING = Timing(1.8, 2.7, 0.6)
+
+
+def store_under_load(random: Random, compacts: bool = False) -> Service:
+    """A cluster of three to seven nodes, on a network that is as slow as in any other trial with such heartbeats."""
+    service = store_of_any_size(random, compacts)
+    settings = LOAD_TIMING.settings(service.settings["MOST_ENTRIES"])
+    service = replace(service, unit=LOAD_TIMING.max_timeout, settings=settings)
+    return on_steady_network(service, LOAD_TIMING.heartbeat / 4)

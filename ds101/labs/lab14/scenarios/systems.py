@@ -27,6 +27,7 @@ from ds101.labs.lab14.harness import SearchState
 from ds101.labs.stages.student_nodes import Measure
 from ds101.trials import FullTrials, Service, System, Trial, Turn
 from ds101.trials import fault_types as faults
+from ds101.trials.adversary.load_director import on_steady_network
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.trials.scales import similar_strings
@@ -164,6 +165,11 @@ def sharded_service(random: Random) -> Service:
     service = one_group_service(random)
     names = draw_grouped_nodes(random)
     return replace(service, nodes=names, settings={**service.settings, "names": names})
+
+
+def under_load(service: Callable[[Random], Service], random: Random) -> Service:
+    """A store on the slowest network that the model allows, where requests overlap the most."""
+    return on_steady_network(service(random), LATENCY[1])
 
 
 # The systems from which trials with random faults are generated, for the simulation and for real processes.
@@ -491,10 +497,15 @@ def inspected_service(random: Random) -> Service:
     return replace(group_of_size(3, random), settings=SETTINGS)
 
 
+def service_with_outages(random: Random) -> Service:
+    """A single group of three to five nodes that report their size, some of them after an outage."""
+    return replace(one_group_service(random), settings={**SETTINGS, "outages": True})
+
+
 def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) -> list[Call]:
     calls: list[Call] = []
     for number in range(1, total + 1):
-        calls.append(retried(_ordinary_request(number, ("x", "y")), "n1"))
+        calls.append(retried(ordinary_request(number, ("x", "y")), "n1"))
         if number % 10 == 3:  # The reply was lost.
             calls.append(calls[-1])
         is_in_window = number <= WINDOW or number > total - WINDOW
@@ -504,7 +515,7 @@ def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) 
     return calls
 
 
-def _ordinary_request(number: int, keys: Sequence[str]) -> Request:
+def ordinary_request(number: int, keys: Sequence[str]) -> Request:
     """Return one request of a steady mix. All values have the same length, so the data itself never grows."""
     client = ("ada", "bob")[number % 2]
     key = keys[number % 2]
