@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ds101.checks.result import CheckResult
+from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.base import Trials
 from ds101.labs.stages.builder import StageBuilder
+from ds101.labs.stages.explain_failure import explain_run
+from ds101.labs.stages.harness_nodes import nodes_for
 from ds101.labs.stages.simulation import SimulatedFailure, SimulationStage
+from ds101.labs.stages.trial_runner import check_run
 from ds101.trials import Run, Trial
-from ds101.trials.trial import Nodes
 
 
 @dataclass(frozen=True)
@@ -32,13 +35,16 @@ class LoadStage(SimulationStage):
 
 @dataclass(frozen=True)
 class _LoadFailure(SimulatedFailure):
-    """A failure that is shown as it was found. Each further run would be slow, and would need most of the clients."""
+    """A failure whose stall is not shrunk. Confirming a smaller one would be slow, and it needs most of the clients."""
 
-    def shrink(self, *_: object) -> None:  # type: ignore[override]
-        return None
-
-    def _slow_run(self, _: Nodes, run: Run) -> Run:
-        return run
+    def explain(self, prop: Property, parts: Parts, result: CheckResult) -> CheckResult:
+        if self.run is None or self.run.error is not None:
+            return super().explain(prop, parts, result)
+        nodes = nodes_for(self.stage, parts)
+        # A report shows only the beginning of the wait. With state changes, its events have other IDs.
+        beginning = self.stage.run_watched(nodes, self.source.abbreviated())
+        result = replace(result, about=check_run(prop, beginning).about)
+        return explain_run(prop, result, beginning.trace, self.replay_line(prop), self.source.classes(nodes))
 
 
 def load_stage(builder: StageBuilder, trials: Trials) -> LoadStage:

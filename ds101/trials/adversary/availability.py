@@ -12,6 +12,7 @@ from ds101.trials.run import Audit, Run
 from ds101.units import Seconds
 
 SHOWN_SECONDS = 2.0  # A report shows only the beginning of the wait, because the rest of it repeats.
+SHOWN_SECONDS_UNDER_LOAD = 3.5  # Those trials may have long timeouts, and the report should include the election.
 
 
 def available(run: Run) -> CheckResult:
@@ -34,7 +35,7 @@ def available(run: Run) -> CheckResult:
         headline += f" It received only {join_names(sorted(responses))}. Such a response does not complete a request."
     if audit.others:
         headline += f" Meanwhile, {counted(audit.others, 'other client')} kept retrying without a reply."
-    span = Span(0.0, audit.began + min(waited, SHOWN_SECONDS))
+    span = Span(0.0, audit.began + min(waited, SHOWN_SECONDS_UNDER_LOAD if audit.others else SHOWN_SECONDS))
     # A redirect may be correct, so only an attempt that got no response identifies an event.
     ignored = [attempt for attempt in attempts if attempt.outcome in ("info", "open") and attempt.began < span.end]
     return replace(broken(headline, evidence=span, about=ignored[:1]), sentence=sentence)

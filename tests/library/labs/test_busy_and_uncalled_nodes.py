@@ -7,6 +7,7 @@ from ds101.labs.editions import NEWEST
 from ds101.labs.lab13 import stages as lab13
 from ds101.labs.lab14 import stages as lab14
 from ds101.labs.specification import Effort, find_lab
+from ds101.labs.stages.investigation import investigate
 
 pytestmark = pytest.mark.slow
 
@@ -16,8 +17,8 @@ LAB13_REPLICATE = "            self.replicate(HeartbeatDue())\n        else:"
 LAB14_REDIRECT = "            self.send(address, Redirect())\n\n    def propose"
 
 
-def first_failure(lab, stage, edits):
-    """Return the headline of a stage's first failure for an edited reference solution, or an empty string."""
+def search(lab, stage, edits):
+    """Run a stage with an edited reference solution. Return its property, the parts, and the failure or None."""
     specification = find_lab(lab)
     parts = specification.parts_among(listed(lab, "edited solution", edits).parts())
     (prop,) = (prop for prop in specification.properties if stage in prop.stages)
@@ -25,12 +26,20 @@ def first_failure(lab, stage, edits):
     list(runner.search(prop))
     outcome = runner.outcomes[prop.title]
     assert outcome.failure or outcome.held
-    return outcome.failure.result.headline if outcome.failure else ""
+    return prop, parts, outcome.failure
 
 
-def test_a_leader_that_commits_only_its_whole_log_starves_its_clients():
+def first_failure(lab, stage, edits):
+    *_, failure = search(lab, stage, edits)
+    return failure.result.headline if failure else ""
+
+
+def test_a_leader_that_commits_only_its_whole_log_starves_its_clients_in_a_run_that_can_be_repeated():
     edits = {LAB13_COMMIT: "if index == self.entries.last_index and self.entries.term_at(index) == self.term:"}
-    assert "other clients kept retrying without a reply" in first_failure("lab13", lab13.STORE_LOAD, edits)
+    prop, parts, failure = search("lab13", lab13.STORE_LOAD, edits)
+    result = failure.explain(prop, parts, failure.result)
+    assert "other clients kept retrying without a reply" in result.headline
+    assert "behaved differently" not in investigate(prop, parts, result).why_no_leads
 
 
 def test_a_leader_that_sends_one_entry_per_heartbeat_is_fast_enough():
