@@ -315,7 +315,7 @@ class Walker:
             if isinstance(call, RetriedCall):
                 self._do(steps.Insist(call.deadline, tuple(self._system.names), (client,)))
             else:
-                self._do(steps.AwaitReplies(call.timeout or self._system.timeout))
+                self._do(steps.AwaitReplies(call.timeout or self._system.unit))
 
 
 def _nodes_with(system: System, kind: FaultKindName) -> Sequence[str]:
