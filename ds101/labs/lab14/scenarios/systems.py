@@ -515,7 +515,7 @@ def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) 
     return calls
 
 
-def ordinary_request(number: int, keys: Sequence[str]) -> Request:
+def ordinary_request(number: int, keys: Sequence[str]) -> Get | Put | CompareAndSet:
     """Return one request of a steady mix. All values have the same length, so the data itself never grows."""
     client = ("ada", "bob")[number % 2]
     key = keys[number % 2]
