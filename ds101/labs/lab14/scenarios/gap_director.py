@@ -12,7 +12,7 @@ from ds101.trials.script_player import Request
 REQUESTS = 4 * WINDOW
 # In whole requests. The trials take turns, and each has a short and a long outage. The longest outlasts a compaction.
 OUTAGE_LENGTHS = ((1, 30, 0, 3), (0, 3, 1, 30))
-PATIENCE = 3  # In units. A client that turned to another node sooner could prompt it to catch up.
+CLIENT_TIMEOUT = 3  # In units. A client that turned to another node sooner could prompt it to catch up.
 
 
 class GapDirector(BlindDirector):
@@ -35,7 +35,7 @@ class GapDirector(BlindDirector):
         request = self._begin()
         self._do(Wait(self._up_to(2 * self._round_trip)))
         self._do(Connect((node,)))
-        give_up_at = self._player.world.now + PATIENCE * self._unit
+        give_up_at = self._player.world.now + CLIENT_TIMEOUT * self._unit
         while request.answered_at is None and self._player.world.now < give_up_at:
             self._do(Wait(self._round_trip))
         self._finish(request)
@@ -59,7 +59,7 @@ class GapDirector(BlindDirector):
     def _serve(self, count: int) -> None:
         for _ in range(count):
             request = self._begin()
-            self._do(AwaitReplies(PATIENCE * self._unit))
+            self._do(AwaitReplies(CLIENT_TIMEOUT * self._unit))
             self._finish(request)
 
     def _begin(self) -> Request:
