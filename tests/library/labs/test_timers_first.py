@@ -85,11 +85,11 @@ def test_a_saved_run_with_the_timers_first_does_not_count_in_an_earlier_edition(
 
 
 def resumptions(lab, task, edition):
-    verbs = Counter()
+    actions = Counter()
     for stage in simulated_stages(lab, task, edition):
         for trial in stage.begin({}, [], Effort())._trials(Effort(edition=edition)):
-            verbs.update(step.verb for step in trial.faults.steps)
-    return verbs["resume"], verbs[RESUME_TIMERS_FIRST]
+            actions.update(step.verb for step in trial.faults.steps)
+    return actions["resume"], actions[RESUME_TIMERS_FIRST]
 
 
 @pytest.mark.in_ci("lab03", "lab06")
