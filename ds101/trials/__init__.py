@@ -12,6 +12,7 @@ that the search could find.
 - adversary/        `Adversary`, which generates trials that react to a replicated store
 - script.py         `Script`, the recorded steps of such a trial
 - script_player.py  performing those steps in a simulation
+- undelivered_messages.py  the messages that wait for a step of a walk
 - script_reductions.py the smaller variants of a script
 - planning.py       the construction of one random trial
 - head_start.py     workloads that take the counters of one client and one server to two digits

@@ -223,5 +223,12 @@ class Script:
         return cls(replies, retry_interval, tuple(_with_request(step, types.decode) for step in steps))
 
 
+def request_number(step: Step) -> int:
+    """Return the number of the request that a step sends or continues, or 0 if there is none."""
+    if isinstance(step, Send):
+        return step.number
+    return step.request if isinstance(step, Deliver) else 0
+
+
 def _with_request(step: Step, convert: Callable[[Any], Any]) -> Step:
     return replace(step, request=convert(step.request)) if isinstance(step, Send) else step

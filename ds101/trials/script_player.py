@@ -128,7 +128,7 @@ class ScriptPlayer:
         self.performed.append(step)
         self._has_crashed = False
         self._visits.clear()
-        self.undelivered.begin_step(step)
+        self.undelivered.request = steps.request_number(step)
         match step:
             case steps.Connect(nodes):
                 self._connect(nodes)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from itertools import pairwise
 
-from ds101.trials.script import BeginWalk, Connect, Deliver, Fire, Insist, Redeliver, Restart, Script, Send, Step
+from ds101.trials.script import BeginWalk, Connect, Fire, Insist, Redeliver, Restart, Script, Send, request_number
 
 
 def without_one_piece(script: Script) -> Iterator[Script]:
@@ -27,17 +27,9 @@ def without_one_piece(script: Script) -> Iterator[Script]:
     for client in dict.fromkeys(send.client for send in sends.values()):
         pieces.append([index for index, send in sends.items() if send.client == client])
     if BeginWalk() in steps:
-        pieces += _pieces_of_walk(steps)
+        pieces.append([index for index, step in enumerate(steps) if isinstance(step, Fire)])
+        # A request goes together with the messages to which it led.
+        for number in reversed(dict.fromkeys(send.number for send in sends.values())):
+            pieces.append([index for index, step in enumerate(steps) if request_number(step) == number])
     for piece in filter(None, pieces):
         yield script.with_steps(step for index, step in enumerate(steps) if index not in piece)
-
-
-def _pieces_of_walk(steps: Sequence[Step]) -> list[list[int]]:
-    """Return the timers, and then each request together with the messages to which it led, latest first."""
-    requests: dict[int, list[int]] = {}
-    for index, step in enumerate(steps):
-        match step:
-            case Send(number=number) | Deliver(request=number):
-                requests.setdefault(number, []).append(index)
-    timers = [index for index, step in enumerate(steps) if isinstance(step, Fire)]
-    return [timers, *reversed(requests.values())]

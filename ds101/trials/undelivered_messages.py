@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 
 from ds101.simulation.envelope import Envelope
-from ds101.trials.script import Deliver, Send, Step
+from ds101.trials.script import Deliver
 
 Kind = tuple[str, str, str, int]  # The sender, the receiver, the type and the request that led to the message.
 
@@ -18,25 +18,18 @@ class UndeliveredMessages:
 
     Attributes:
         waiting: The undelivered messages that a director may still choose, oldest first.
+        request: The number of the request to which the next messages belong, or 0.
     """
 
     def __init__(self) -> None:
         self.waiting: list[Envelope] = []
-        self._request = 0
+        self.request = 0
         self._kinds: dict[Envelope, Kind] = {}
         self._sent = defaultdict[Kind, list[Envelope]](list)
 
-    def begin_step(self, step: Step) -> None:
-        """Attribute the following messages to the same request as a step."""
-        match step:
-            case Send(number=request) | Deliver(request=request):
-                self._request = request
-            case _:
-                self._request = 0
-
     def add(self, envelope: Envelope) -> None:
         """Keep a message that a node has just sent."""
-        kind = (envelope.src, envelope.dst, envelope.type, self._request)
+        kind = (envelope.src, envelope.dst, envelope.type, self.request)
         self._kinds[envelope] = kind
         self._sent[kind].append(envelope)
         self.waiting.append(envelope)

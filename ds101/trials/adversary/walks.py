@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections import defaultdict, deque
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
-from functools import partial
 from itertools import islice
 from operator import attrgetter
 from random import Random
@@ -62,9 +61,8 @@ class Walks:
     count: int
 
     def __call__(self, random: Random, size: int = 1) -> Iterator[Trial]:
-        """Yield `size * count` trials, each of which records its script when it first runs."""
-        for _ in range(size * self.count):
-            yield self._trial(random)
+        """Return `size * count` trials, each of which records its script when it first runs."""
+        return (self._trial(random) for _ in range(size * self.count))
 
     def _trial(self, random: Random) -> Trial:
         # A coincidence is more likely among few nodes and keys.
@@ -75,13 +73,17 @@ class Walks:
         seed = random.randrange(2**31)
         retried = (call.replies for _, call in _audit_of(system) if isinstance(call, RetriedCall))
         replies = next(retried, (Message.__name__,))
+
+        def direct(player: ScriptPlayer) -> None:
+            Walker(system, phases, Random(f"{seed}/walk"), player).play(length)
+
         return Trial(
             system.nodes if isinstance(system.nodes, int) else None,
             seed,
             seconds=0.0,
             latency=LATENCY,
             settings=system.settings,
-            script=Script(replies, system.unit, director=partial(_direct, system, phases, length, seed)),
+            script=Script(replies, system.unit, director=direct),
         )
 
 
@@ -112,53 +114,20 @@ def _phases(random: Random, system: System, operations: int) -> list[Phase]:
     return phases
 
 
-def _direct(system: System, phases: Sequence[Phase], length: int, seed: int, player: ScriptPlayer) -> None:
-    Walker(system, phases, Random(f"{seed}/walk"), player).play(length)
-
-
-@dataclass(frozen=True)
 class Chances:
-    """The probabilities of the scheduler's decisions. Each phase draws its own, because each bug needs others.
+    """The probabilities of the scheduler's decisions. Each phase draws its own, because each bug needs others."""
 
-    Attributes:
-        change_point: Half of the channels get a new priority.
-        slow: A channel gets a low priority.
-        loss: A message of low priority is lost at a change point.
-        early_timeout: A timer or a client acts although a message of high priority is waiting.
-        timeout: The same happens when only messages of low priority are waiting. Otherwise, one of them is promoted.
-        punctual: The next timer to fire is the one that is due first.
-        old_copy: A node receives a copy of an old message.
-        restart: A node crashes between two handlers.
-        crash_in_handler: A node crashes at a crash site.
-        request: An idle client acts although the system is busy.
-    """
-
-    change_point: float
-    slow: float
-    loss: float
-    early_timeout: float
-    timeout: float
-    punctual: float
-    old_copy: float
-    restart: float
-    crash_in_handler: float
-    request: float
-
-    @classmethod
-    def draw(cls, random: Random) -> Chances:
-        """Return random probabilities."""
-        return cls(
-            change_point=random.choice((0.02, 0.05, 0.15)),
-            slow=random.choice((0.15, 0.3, 0.45)),
-            loss=random.choice((0, 0.3, 0.8)),
-            early_timeout=random.choice((0.005, 0.03)),
-            timeout=random.choice((0.05, 0.3, 1)),
-            punctual=random.choice((0.5, 0.8, 0.95)),
-            old_copy=random.choice((0, 0.03, 0.15)),
-            restart=random.choice((0, 0, 0.005, 0.02)),
-            crash_in_handler=random.choice((0, 0, 0.02, 0.15)),
-            request=random.choice((0.02, 0.1)),
-        )
+    def __init__(self, random: Random) -> None:
+        self.change_point = random.choice((0.02, 0.05, 0.15))  # Half of the channels get a new priority.
+        self.slow = random.choice((0.15, 0.3, 0.45))  # A channel gets a low priority.
+        self.loss = random.choice((0, 0.3, 0.8))  # A message of low priority is lost at a change point.
+        self.early_timeout = random.choice((0.005, 0.03))  # A timeout comes before a message of high priority.
+        self.timeout = random.choice((0.05, 0.3, 1))  # A timeout comes before a message of low priority.
+        self.punctual = random.choice((0.5, 0.8, 0.95))  # The next timer to fire is the one that is due first.
+        self.old_copy = random.choice((0, 0.03, 0.15))  # A node receives a copy of an old message.
+        self.restart = random.choice((0, 0, 0.005, 0.02))  # A node crashes between two handlers.
+        self.crash_in_handler = random.choice((0, 0, 0.02, 0.15))  # A node crashes between two effects of a handler.
+        self.request = random.choice((0.02, 0.1))  # An idle client acts although the system is busy.
 
 
 class Walker:
@@ -169,7 +138,7 @@ class Walker:
         self._random = random
         self._player = player
         self._do = player.perform
-        self._chances = Chances.draw(random)
+        self._chances = Chances(random)
         self._channel_of = random.choice(CHANNELS)
         self._delivers_in_order = random.choice((False, True))
         self._is_slow: dict[Hashable, bool] = {}
@@ -204,7 +173,8 @@ class Walker:
     def _decide(self) -> None:
         if self._phases and not any(self._remaining.values()):
             self._begin_phase()
-        chances, choice = self._chances, self._random.choice
+        chances = self._chances
+        choice = self._random.choice
         if self._happens(chances.change_point):
             self._change_priorities()
         del self._waiting[:-MAX_WAITING]
@@ -231,7 +201,7 @@ class Walker:
             self._is_slow.clear()  # Only messages of low priority are left.
 
     def _begin_phase(self) -> None:
-        self._chances = Chances.draw(self._random)
+        self._chances = Chances(self._random)
         for client, calls in self._phases.popleft().items():
             self._remaining[client].extend(calls)
 
@@ -270,12 +240,9 @@ class Walker:
 
     def _crashes_at(self, node: str, site: CrashSite) -> bool:
         weight = BETWEEN_WRITES_WEIGHT if site.follows_write and site.precedes_write else 1
-        crashes = (
-            node in self._crashable and bool(site.before) and self._happens(weight * self._chances.crash_in_handler)
-        )
-        if crashes:
+        if node in self._crashable and site.before and self._happens(weight * self._chances.crash_in_handler):
             self._crashed.append(node)
-        return crashes
+        return node in self._crashed
 
     # Clients
 
@@ -295,7 +262,8 @@ class Walker:
         if not self._must_retry(client):
             self._send(client, self._remaining[client].popleft())
             return
-        request, nodes = self._player.latest[client], self._system.names
+        request = self._player.latest[client]
+        nodes = self._system.names
         previous = nodes.index(request.attempts[-1].operation.node)
         self._do(steps.Send(nodes[(previous + 1) % len(nodes)], client, request.number, request.message))
 
@@ -309,8 +277,6 @@ class Walker:
 
     def _audit(self) -> None:
         for client, call in _audit_of(self._system):
-            if self._player.is_stalled:
-                return
             self._send(client, call)
             if isinstance(call, RetriedCall):
                 self._do(steps.Insist(call.deadline, tuple(self._system.names), (client,)))
