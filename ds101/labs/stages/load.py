@@ -22,7 +22,7 @@ class LoadStage(SimulationStage):
     Steady traffic that still exceeds them costs no points, but traffic that keeps growing is a storm.
     """
 
-    max_events = 300_000
+    event_limit_factor = 3
 
     def may_abandon(self, _: Trial) -> bool:
         """Return False, because a store that stalls under load could otherwise hide that in a storm."""

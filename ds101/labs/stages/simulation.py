@@ -52,7 +52,7 @@ class SimulationStage(TrialStage):
     abandons_scripts: bool = field(default=True, kw_only=True, compare=False, repr=False)
     limits_traffic: bool = field(default=False, kw_only=True, compare=False, repr=False)
     kind = "simulation"
-    max_events: ClassVar[int] = MAX_EVENTS
+    event_limit_factor: ClassVar[int] = 1
 
     @property
     def simulated(self) -> SimulationStage:
@@ -86,7 +86,7 @@ class SimulationStage(TrialStage):
         return LabSimulation(
             *arguments,
             latency=trial.latency,
-            most_events=self.max_events,
+            most_events=self.event_limit_factor * MAX_EVENTS,
             allows_polling=allows_polling,
             limits_traffic=self.limits_traffic,
             **options,
