@@ -32,6 +32,14 @@ def bugs():
             yield pytest.param(name, partial(parts_in, path, name), task, id=path.stem)
 
 
+# The trials of lab08, lab13 and lab14 take the longest, so CI checks only one bug of each.
+@pytest.mark.in_ci(
+    *(set(LABS) - {"lab08", "lab13", "lab14"}),
+    "lab08-handover waits for a request",
+    "lab13-vote stored before term",
+    "lab14-elected by half",
+)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(("lab", "load", "task"), list(bugs()))
 def test_a_known_bug_is_caught_with_nine_of_ten_seeds_including_the_first(lab, load, task, count):
     parts = load()

@@ -47,6 +47,7 @@ HABITS: dict[str, tuple[dict[str, str], set[str]]] = {
 }
 
 
+@pytest.mark.in_ci("waits for each voter", "waits for stale votes too", "stores a term only with a vote")
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("habit", HABITS)

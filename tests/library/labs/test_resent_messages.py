@@ -30,6 +30,7 @@ def result_of(lab, parts, name):
     return result
 
 
+@pytest.mark.in_ci("incarnation fencing", "refutation", "exactly one reply", "FIFO fairness", "lease expiry")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "part", "habit", "kind", "name"),
