@@ -32,6 +32,7 @@ from ds101.trials.fault_types import (
     FaultType,
     Window,
 )
+from ds101.trials.planning import renumbered
 from ds101.trials.scales import log_int, similar_strings
 from ds101.trials.trial import Settings
 from ds101.units import Seconds
@@ -252,7 +253,7 @@ def _short_faults(random: Random, workers: Sequence[str], end: Seconds, timeout:
         duration = random.uniform(0.5, 2.5) * timeout
         window = Window(round(begin, 6), round(min(end, begin + duration), 6), timeout)
         events = random.choice(kinds).draw(random, link, window)
-        faults += [replace(event, fault=len(faults) + event.fault) for event in events]
+        faults += renumbered(events, len(faults))
     return faults
 
 

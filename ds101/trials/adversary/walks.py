@@ -115,7 +115,7 @@ def _phases(random: Random, system: System, operations: int) -> list[Phase]:
 
 
 class Chances:
-    """The probabilities of the scheduler's decisions. Each phase draws its own, because each bug needs others."""
+    """The probabilities of the scheduler's decisions. They vary by phase, because no single set suits every bug."""
 
     def __init__(self, random: Random) -> None:
         self.change_point = random.choice((0.02, 0.05, 0.15))  # Half of the channels get a new priority.
