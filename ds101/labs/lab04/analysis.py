@@ -176,6 +176,8 @@ class Reading(NamedTuple):
 
 DEFAULT_READING = Reading()
 
+Backoffs = defaultdict[int, list[float]]  # The waits as shares of their limit, by the attempt that timed out.
+
 
 @dataclass
 class _Request:
@@ -231,7 +233,8 @@ class Monitor:
         self.violations = Violations[RuleGroup]()
         self.correct_until = inf  # The time of the first violation.
         self.choices: list[Choice] = []
-        self.backoffs = defaultdict[int, list[float]](list)  # By the attempt that timed out, as shares of the limit.
+        self.backoffs = Backoffs(list)
+        self.certain_backoffs = Backoffs(list)  # Without the waits that may have been for a late Result instead.
         self.reliable_choices: int | None = None  # After this many choices, a violation made the loads uncertain.
         self.timeouts: dict[int, Event] = {}  # For each attempt's number, the last event before such a backoff.
         self.responses = 0
@@ -601,9 +604,11 @@ class Monitor:
         request.attempt, request.backend = send.body["attempt"], send.dst
         request.has_timer = (send.cause, request.id, request.attempt) in self._timers
 
-    def _record_backoff(self, request: _Request) -> None:
+    def _record_backoff(self, request: _Request, *, is_certain: bool = True) -> None:
         share = (self._now - request.since) / self._backoff_limit(request)
         self.backoffs[request.attempt].append(share)
+        if is_certain:
+            self.certain_backoffs[request.attempt].append(share)
         self.timeouts[request.attempt] = request.handlers[0]
 
     def _check_reply(self, request: _Request, send: Event) -> None:
@@ -646,7 +651,8 @@ class Monitor:
         # A backend may recover during the backoff, so an outage excuses only a Failed that comes after it.
         if lacks_tokens or not (healthy or (is_retry and request.gave_up)):
             if has_waited:
-                self._record_backoff(request)  # Otherwise, an outage would hide the longer or the shorter waits.
+                # Without these waits, an outage would hide the longer or the shorter backoffs.
+                self._record_backoff(request, is_certain=not self._may_lack_tokens(request))
             if is_retry and self._reading.pays_late and not healthy:  # It may have paid before it chose a backend.
                 self._min_tokens = max(0, self._min_tokens - self._settings["RETRY_COST"])
         elif is_retry and not has_waited:

@@ -11,6 +11,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds, inconcl
 from ds101.event import Event
 from ds101.labs.lab04 import analysis
 from ds101.labs.lab04.analysis import (
+    Backoffs,
     Choice,
     Monitor,
     RuleGroup,
@@ -267,19 +268,26 @@ def backoff(run: Run) -> CheckResult:
     """After attempt k times out, the wait is drawn at random from a range that ends at
     min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1)).
     """
-    result = _check_waits(run, run.analysis(monitor_of, retries=True))
-    if result.verdict is Verdict.BROKEN:
-        # A timer that is set during a backoff can look like a late timeout, so the timeouts may have been punctual.
-        punctual = Monitor(run, retries=True)
-        if punctual.backoffs and not punctual.violations:
-            return _check_waits(run, punctual)
-    return result
+    monitor = run.analysis(monitor_of, retries=True)
+    result = _check_waits(run, monitor, monitor.backoffs)
+    if result.verdict is not Verdict.BROKEN:
+        return result
+    # A timer that is set during a backoff can look like a late timeout, so the timeouts may have been punctual.
+    punctual = Monitor(run, retries=True)
+    if punctual.backoffs and not punctual.violations:
+        monitor = punctual
+        result = _check_waits(run, monitor, monitor.backoffs)
+    if result.verdict is not Verdict.BROKEN:
+        return result
+    # A balancer without tokens may wait a fixed time for a late Result, which looks like a backoff during an outage.
+    lenient = _check_waits(run, monitor, monitor.certain_backoffs)
+    return result if lenient.verdict is Verdict.BROKEN else lenient
 
 
-def _check_waits(run: Run, monitor: Monitor) -> CheckResult:
-    if RuleGroup.BACKOFF in monitor.violations or not monitor.backoffs:
+def _check_waits(run: Run, monitor: Monitor, backoffs: Backoffs) -> CheckResult:
+    if RuleGroup.BACKOFF in monitor.violations or not backoffs:
         return monitor.violations.get(RuleGroup.BACKOFF, inconclusive(NO_RETRY))
-    for attempt, shares in monitor.backoffs.items():
+    for attempt, shares in backoffs.items():
         is_narrow = any(len(shares) >= count and max(shares) - min(shares) < spread for count, spread in MIN_SPREADS)
         is_short = len(shares) >= MANY_BACKOFFS and max(shares) < HIGH
         if is_narrow or is_short:
@@ -292,13 +300,13 @@ def _check_waits(run: Run, monitor: Monitor) -> CheckResult:
                 rule=SPREAD_WAITS,
                 about=monitor.timeouts[attempt],  # No single wait is wrong, so this shows where one was chosen.
             )
-    failure = None if "margin" in run.settings else _bunched_waits(monitor)
+    failure = None if "margin" in run.settings else _bunched_waits(monitor, backoffs)
     return verdict(monitor, RuleGroup.BACKOFF) if failure is None else failure
 
 
-def _bunched_waits(monitor: Monitor) -> CheckResult | None:
+def _bunched_waits(monitor: Monitor, backoffs: Backoffs) -> CheckResult | None:
     """Return a failure if many waits are equal, which keeps retries synchronized. Real timers would blur this."""
-    shares = sorted(share for shares in monitor.backoffs.values() for share in shares)
+    shares = sorted(share for shares in backoffs.values() for share in shares)
     count, share = max((bisect(shares, share + SAME_SHARE) - index, share) for index, share in enumerate(shares))
     if count <= MAX_SAME * len(shares) or _resembles_equal_jitter(shares):
         return None

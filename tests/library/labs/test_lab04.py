@@ -9,7 +9,7 @@ from autograder.mutants.lab04 import CORRECT, PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis import Monitor, RuleGroup, monitor_of
 from ds101.labs.lab04.harness import behind
-from ds101.labs.lab04.properties import health_checks, least_outstanding, one_reply, retry_budget, round_robin
+from ds101.labs.lab04.properties import backoff, health_checks, least_outstanding, one_reply, retry_budget, round_robin
 from ds101.labs.lab04.scenarios import stream
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
@@ -97,6 +97,17 @@ def test_a_harmless_variant_may_retry_while_results_are_late_and_a_backend_is_do
     _, _, retrying, _ = variant.parts()
     run = run_of(retrying, crash=True, service=(0.01, 0.23), **RETRIES)
     assert retry_budget.check(run).verdict is Verdict.HOLDS
+
+
+@pytest.mark.parametrize("variant", CORRECT, ids=lambda variant: variant.name)
+def test_a_harmless_variant_may_run_out_of_tokens_while_its_only_backend_is_down(variant):
+    _, _, retrying, _ = variant.parts()
+    settings = SETTINGS | RETRIES | {"TIMEOUT": 0.8, "service": (5.0,), "BACKOFF": 0.05, "MAX_TOKENS": 10}
+    outage = FaultSchedule(tuple(begin_and_end(0.5, 1.5, "crash", "n2")), 1.5)
+    trial = Trial(None, workload=stream(["home"] * 30, 100, 0.05), faults=outage, settings=settings)
+    run = trial.run(lambda settings: behind(retrying, settings), watch=False)
+    assert len(list(run.sent(Failed))) == 30
+    assert backoff.check(run).verdict is not Verdict.BROKEN
 
 
 def test_the_budget_applies_to_a_balancer_with_a_timer_of_its_own():
