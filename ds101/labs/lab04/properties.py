@@ -24,6 +24,7 @@ from ds101.labs.lab04.given import Response
 from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
     BALANCER_STAGES,
+    CAPPED_BACKOFFS,
     DEPARTURES,
     FLOODS,
     GROWTH,
@@ -260,7 +261,7 @@ def retry_budget(run: Run) -> CheckResult:
     title="exponential backoff with jitter",
     hint="What is the longest wait after attempts 1, 2 and 3? Do you apply MAX_BACKOFF before or after the jitter?",
     needs=("Retrying",),
-    stages=RETRY_STAGES,
+    stages=(*RETRY_STAGES[:-1], CAPPED_BACKOFFS, RETRY_STAGES[-1]),
     liveness=True,
     trace_filter=without_health_checks,
 )
@@ -294,9 +295,9 @@ def _check_waits(run: Run, monitor: Monitor, backoffs: Backoffs) -> CheckResult:
             expected = "they must be spread at random" if is_narrow else "the longest must come close to it"
             # Equal waits differ slightly, because each is the difference of two times.
             low, high = distinguish(round(min(shares), 6), round(max(shares), 6), spec=".0%")
+            observed = low if low == high else f"between {low} and {high}"
             return broken(
-                f"All {len(shares)} waits after attempt {attempt} were between {low} and "
-                f"{high} of their limit, but {expected}.",
+                f"All {len(shares)} waits after attempt {attempt} were {observed} of their limit, but {expected}.",
                 rule=SPREAD_WAITS,
                 about=monitor.timeouts[attempt],  # No single wait is wrong, so this shows where one was chosen.
             )

@@ -358,7 +358,7 @@ def _with_outages(random: Random, settings: Settings, node: str) -> Trial:
     return with_faults(trial, outages)
 
 
-def endless_timeouts(random: Random, size: int) -> Iterator[Trial]:
+def endless_timeouts(random: Random, size: int, *, max_backoff: float = 0.6, requests: int = 72) -> Iterator[Trial]:
     """Yield trials in which every request uses all of its attempts."""
     settings = {
         "PERIOD": 0.4,
@@ -366,12 +366,12 @@ def endless_timeouts(random: Random, size: int) -> Iterator[Trial]:
         "service": (30.0,),
         "MAX_ATTEMPTS": 6,
         "BACKOFF": 0.05,
-        "MAX_BACKOFF": 0.6,
+        "MAX_BACKOFF": max_backoff,
         "RETRY_COST": 1,
         "MAX_TOKENS": 300,
     }
     for _ in range(size):
-        yield _steady_trial(random, stream(["home"] * 72, rate=40, begin=0.7), settings)
+        yield _steady_trial(random, stream(["home"] * requests, rate=40, begin=0.7), settings)
 
 
 def stalled_backends(random: Random, size: int) -> Iterator[Trial]:
