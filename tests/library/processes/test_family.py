@@ -238,7 +238,7 @@ def test_a_cluster_pauses_crashes_and_closes_the_programs_of_its_nodes(tmp_path)
 
 
 COMMAND = """
-import multiprocessing, os, signal, subprocess, sys, threading
+import multiprocessing, os, select, signal, subprocess, sys, threading
 from ds101.processes import child, family, spawn
 
 def run(wrappers):
@@ -256,7 +256,9 @@ running, paused = spawn(run, sys.argv[1:]), spawn(run, sys.argv[1:])
 input()
 paused.pause()
 print("paused", flush=True)
-input()
+# Python overlooks a signal that arrives just before a blocking call until that call returns, so this wait must be short.
+while not select.select([sys.stdin], [], [], 0.05)[0]:
+    pass
 """
 
 
