@@ -4,10 +4,7 @@ The trials are those of the lab's two stages with the adversary, at the notebook
 left out, so a bug counts only if the clients' history is not linearizable, a majority does not reply, or a handler
 raises an exception. A trial that is abandoned for its traffic does not count.
 
-With seed 1 and the mutants of edition 1.2, the adversary misses a vote that is stored before its term, a leader that
-counts stale replies (in two designs), and a snapshot that replaces the whole log. The lab's single-node trials find
-those bugs. It also misses a next index that survives a reelection, and a node that stores a snapshot before the entries
-that follow it.
+The command prints the bugs that the adversary misses. The lab's other stages find them.
 """
 
 from __future__ import annotations
