@@ -256,7 +256,7 @@ running, paused = spawn(run, sys.argv[1:]), spawn(run, sys.argv[1:])
 input()
 paused.pause()
 print("paused", flush=True)
-# Python overlooks a signal that arrives just before a blocking call until that call returns, so this wait must be short.
+# Python overlooks a signal that arrives just before a blocking call until that call returns, so each wait is short.
 while not select.select([sys.stdin], [], [], 0.05)[0]:
     pass
 """
