@@ -31,6 +31,11 @@ class Problem(Enum):
         "`{}` is defined after a line that fails, so grading would not reach that definition. "
         "Move it to a cell of its own, or fix that cell and run it."
     )
+    AFTER_EXPERIMENT = (
+        "`{}` is defined after an experiment, so grading sees it only if the experiment succeeds. "
+        "Move it to a cell of its own."
+    )
+    # With the remaining problems, the check agrees with grading. They must not hide a warning that it may not.
     REPLACED = (
         "A later cell replaces `{}`, so this check and grading use the later version. "
         "Delete the definition that you do not want."
@@ -39,10 +44,6 @@ class Problem(Enum):
         "A later cell replaces `{}`, so this check uses the later version. Delete the definition that you do not want."
     )
     BELOW = "`{}` is defined only below the check, where grading does not see it. Move it above your answer."
-    AFTER_EXPERIMENT = (
-        "`{}` is defined after an experiment, so grading sees it only if the experiment succeeds. "
-        "Move it to a cell of its own."
-    )
 
     @property
     def prevents_check(self) -> bool:

@@ -189,6 +189,8 @@ def test_the_key_agrees_with_grading_after_any_edits(kernel, lab, count):
     @example([("replace", 2, 0)])  # A constant is renamed.
     @example([("move", 3, 9)])  # A helper is below the check.
     @example([("add_experiment", 2, LAYOUTS[1]), ("replace", 2, 1)])  # An experiment's constant is changed.
+    # An import is below the check, and a change follows an experiment that fails only in grading.
+    @example([("move", 0, 5), ("copy", 3, 0), ("add", 1, "LIMIT *= 2", LAYOUTS[2])])
     def compare(edits):
         student = Student(kernel, lab)
         for action, *arguments in edits:
