@@ -72,12 +72,12 @@ class Descendants:
         """Kill the owner and all descendants, and wait until they have exited."""
         deadline = _after(KILL_TIMEOUT)
         while time.perf_counter() < deadline:  # A process may start another one just before it is killed.
-            found = sorted({*self._find(), *self._paused}, key=lambda process: process == self._owner)
-            killed = [process for process in found if not _has_exited(process) and _send(psutil.Process.kill, process)]
+            found = {*self._find(), *self._paused}
+            # The owner's exit makes the supervisor reap the descendants, so they must have exited by then.
+            killed = _kill_and_wait(found - {self._owner}, deadline)
+            killed += _kill_and_wait(found & {self._owner}, deadline)
             if not killed:
                 return
-            for process in killed:
-                _wait_until(partial(_has_exited, process), deadline)
 
     def _find(self) -> list[psutil.Process]:
         """Return the owner and its descendants, including those that have exited and not been reaped."""
@@ -101,6 +101,14 @@ class Descendants:
         ours = set() if is_reused else {owner}
         ours |= {pid for pid, group in group_of.items() if group not in ours and _is_marked(pid, self._marker)}
         return [pid for pid, group in group_of.items() if pid in ours or group in ours]
+
+
+def _kill_and_wait(processes: Iterable[psutil.Process], deadline: float) -> int:
+    """Kill the processes that have not exited, wait until they have, and return their number."""
+    killed = [process for process in processes if not _has_exited(process) and _send(psutil.Process.kill, process)]
+    for process in killed:
+        _wait_until(partial(_has_exited, process), deadline)
+    return len(killed)
 
 
 def _is_marked(pid: int, marker: str) -> bool:

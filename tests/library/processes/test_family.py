@@ -96,6 +96,25 @@ def test_the_programs_end_with_their_process(end, is_paused, tmp_path):
         assert remaining(programs) == []
 
 
+def test_the_owner_is_killed_only_after_its_programs_have_exited(tmp_path, monkeypatch):
+    kill = psutil.Process.kill
+    alive_with_owner = []
+
+    def kill_slowly(victim):
+        if victim.pid == process.pid:
+            alive_with_owner.extend(filter(is_alive, programs))
+            kill(victim)
+        else:  # On a busy machine, a killed program can take a while to exit.
+            threading.Timer(0.1, descendants._send, (kill, victim)).start()
+
+    with spawn(run_wrappers, tmp_path, WRAPPERS) as process, programs_in(tmp_path) as programs:
+        with monkeypatch.context() as patch:
+            patch.setattr(psutil.Process, "kill", kill_slowly)
+            process.kill()
+        assert alive_with_owner == []
+        assert remaining(programs) == []
+
+
 def test_a_process_that_exits_by_itself_keeps_its_exit_code(tmp_path):
     def exit_on_request():
         _started = start_wrappers(tmp_path, WRAPPERS)
