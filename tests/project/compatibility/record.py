@@ -198,6 +198,18 @@ def solved_notebook(folder: Path) -> None:
     nbformat.write(solved(released, source, {*tasks, WRITTEN_QUESTION}), folder / f"{SOLVED}.ipynb")
 
 
+def students_copy(folder: Path) -> None:
+    """Save the solved lab as a student has it after *Run All*, with the results of its checks."""
+    import nbformat
+    from notebook_runs import execute
+
+    with tempfile.TemporaryDirectory() as temporary:
+        notebook = execute(nbformat.read(folder / f"{SOLVED}.ipynb", 4), Path(temporary))
+    lab_folder = folder / "student/labs" / SOLVED
+    lab_folder.mkdir(parents=True)
+    nbformat.write(notebook, lab_folder / f"{SOLVED}.ipynb")
+
+
 def linked_lab(folder: Path) -> None:
     """Save a lab that is written in a Python file, after an edit has been copied to its notebook."""
     (folder / "linked-lab").mkdir()
@@ -228,22 +240,27 @@ def saved_counterexamples(folder: Path) -> None:
 
 
 def course_folder(folder: Path) -> None:
-    """Save a course from `ds101 init`, with settings, a copied deck, an own lab and two graded submissions."""
+    """Save a course from `ds101 init`, with settings, a copied deck, an own lab and the grades of three students.
+
+    Ada's first submission is better than her second, Bob hands in the starter code, and Dana hands in nothing.
+    """
     with tempfile.TemporaryDirectory() as temporary:
         run_module(Path(temporary), "ds101", "init", "course")
-        course, downloads = Path(temporary, "course"), Path(temporary, "downloads")
+        course = Path(temporary, "course")
         (course / "grading_secret").write_text("0" * 64 + "\n", encoding="utf-8")
         with (course / "deadlines.csv").open("a", encoding="utf-8") as deadlines:
             deadlines.write("lab05,,2026-01-01 12:00,UTC,0,10,50\n")
         with (course / "my_course.py").open("a", encoding="utf-8") as settings:
-            settings.write("c.Ds101.workers = 2\n")
-        for student, source in (("ada", folder), ("bob", ROOT / "labs" / SOLVED)):
-            (downloads / student).mkdir(parents=True)
-            shutil.copy(source / f"{SOLVED}.ipynb", downloads / student)
-        run_module(course, "ds101", "collect", "lab05", downloads)
-        for submission in course.glob(f"submitted/*/{SOLVED}"):
-            (submission / "timestamp.txt").write_text("2026-01-03 11:00:00 UTC", encoding="utf-8")
+            settings.write('c.Ds101.workers = 2\nc.Ds101.submission = "best"\n')
+        class_list = Path(temporary, "class.csv")
+        class_list.write_text("id\nada\nbob\ndana\n", encoding="utf-8")
+        run_module(course, "ds101", "students", class_list)
+        starter = ROOT / "labs" / SOLVED
+        hand_in(course, "ada", folder, "2026-01-03 11:00:00 UTC")
+        hand_in(course, "bob", starter, "2026-01-03 11:00:00 UTC")
+        hand_in(course, "ada", starter, "2026-01-04 11:00:00 UTC")
         run_module(course, "ds101", "grade", "lab05")
+        run_module(course, "ds101", "zero-missing", "lab05")
         run_module(course, "ds101", "export", "--output", "marks.csv")
         page = Path(temporary, "answers.html")
         run_module(course, "ds101", "answers", "lab05", "--question", WRITTEN_QUESTION, "--output", page)
@@ -252,6 +269,15 @@ def course_folder(folder: Path) -> None:
         run_module(course, "ds101", "new-lab", "ticket-office")
         with tarfile.open(folder / "course.tar.xz", "w:xz") as archive:
             archive.add(course, "course", filter=_archived)
+
+
+def hand_in(course: Path, student: str, source: Path, time: str) -> None:
+    """Collect the lab's notebook in the folder `source` as a student's submission."""
+    with tempfile.TemporaryDirectory() as downloads:
+        Path(downloads, student).mkdir()
+        shutil.copy(source / f"{SOLVED}.ipynb", Path(downloads, student))
+        run_module(course, "ds101", "collect", "lab05", downloads)
+    (course / "submitted" / student / SOLVED / "timestamp.txt").write_text(time, encoding="utf-8")
 
 
 def graders_file(address: Path, target: Path) -> None:
@@ -297,6 +323,7 @@ def record(folder: Path) -> None:
     gradebook(folder)
     instructor_files(folder)
     solved_notebook(folder)
+    students_copy(folder)
     linked_lab(folder)
     failed_seed(folder)
     saved_counterexamples(folder)
