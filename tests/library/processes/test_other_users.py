@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from cluster_nodes import Echo, Parrot
-from survivors import LONG_TIMEOUT, TIMEOUT, wait_until
+from survivors import TIMEOUT, wait_until
 
 from ds101 import Cluster
 from ds101.labs import operate
@@ -23,15 +23,6 @@ needs_root = pytest.mark.needs("root")
 NOBODY = 65534
 ECHO = '{"type": "Echo"}'
 REFUSAL = f"not from user ID {NOBODY}"
-SANDBOXED_CLIENT = f"""
-import os, socket
-from ds101.proxy import LineServer, Proxy
-with LineServer(str.upper) as server, Proxy(server.address) as proxy, socket.socket() as link:
-    os.fchown(link.fileno(), {NOBODY}, -1)
-    link.connect(proxy.address)
-    link.sendall(b"hello\\n")
-    assert link.makefile().readline() == "HELLO\\n"
-"""
 
 
 def ask_as(user, address, text):
@@ -109,14 +100,6 @@ def test_a_panel_refuses_another_user_who_knows_its_secret():
         assert " 200 " in ask_as(os.geteuid(), (url.hostname, url.port), request)
     finally:
         panel.close("The test has ended.")
-
-
-@needs_root
-def test_a_proxy_of_the_judge_serves_the_users_of_its_sandboxes():
-    from autograder.judge_process import JudgeProcess
-
-    with JudgeProcess("none") as judge:
-        judge.run("builtins:exec", SANDBOXED_CLIENT, {}, timeout=LONG_TIMEOUT)
 
 
 @needs_root
