@@ -18,10 +18,8 @@ EQUIVALENT = {
         "Rumor.go: `False` for `True`": ONE_WAY,
         "Rumor.talk: `item in theirs` for `item not in theirs`": ONE_WAY,
         "Rumor.talk: without `if gossip.state['asks'] and lacking: ...`": ONE_WAY,
-        "Rumor.talk: `lacking` for `gossip.state['asks'] and lacking`": ONE_WAY,
         "Rumor.talk: `gossip.state['asks']` for `gossip.state['asks'] and lacking`": ONE_WAY,
         "Rumor.talk: without `self.send(peer, Gossip({'news': lacking, 'asks': False}))`": ONE_WAY,
-        "Rumor.talk: `True` for `False`": ONE_WAY,
         "Tally.note: `self.storage[f'{self.id} {len(self.storage)}'] = count.amount` one step later": ORDER,
         "Basket.start: without `self.has, self.seen = (dict(self.has), dict(self.seen))`": (
             "The dicts are copied whenever they change."
