@@ -122,8 +122,11 @@ def test_an_own_lab_with_the_guides_assert_exercise_is_graded(bubblewrap: None, 
     container = Container(tmp_path, clone / "dist" / f"{lab}-gradescope.zip")
     correct = (clone / "solutions" / lab / f"{lab}.ipynb").read_bytes()
     wrong = correct.replace(b"n // 2 + 1", b"(n + 1) // 2").replace(b"0) + 1", b"0) + 0")
-    for notebook, scores in ((correct, [5, 2]), (wrong, [0, 0])):
+    full_points = {"check-office: uniqueness": 5, "test-majority": 2}
+    # The wrong office still issues a first ticket, which is one of the lab's steps.
+    steps_only = dict.fromkeys(full_points, 0) | {"check-office: partial credit for steps": 1}
+    for notebook, scores in ((correct, full_points), (wrong, steps_only)):
         run = container.run({"Copy of lab50.ipynb": notebook})
-        assert [entry["score"] for entry in run.scored.values()] == scores, run
+        assert {name: entry["score"] for name, entry in run.scored.items()} == scores, run
         assert run.results["extra_data"] == {"needs_manual_review": False}
         assert "majority(4)" not in json.dumps(run.results)
