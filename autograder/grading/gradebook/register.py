@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from nbformat import NotebookNode
-from nbgrader.api import Assignment, BaseCell, InvalidEntry, Notebook, SourceCell
+from nbgrader.api import Assignment, BaseCell, Notebook, SourceCell
 from sqlalchemy import create_engine, select
 from sqlalchemy.orm import Session
 
@@ -21,9 +21,7 @@ from autograder.grading.gradebook.database import (
     ARCHIVE,
     GRADES,
     Gradebook,
-    GradebookError,
     database_errors,
-    format_database_error,
 )
 from autograder.grading.gradebook.nbgrader_scores import has_manual_points, rescore_answers
 from autograder.grading.gradebook.notebook_changes import former_notebooks, update_notebooks
@@ -61,10 +59,7 @@ def register(source: Source, book: Gradebook) -> list[str]:
         if notebook is not None and _describe(notebook) == wanted:
             return messages
     with database_errors(db_url):
-        try:
-            source.register(db_url)
-        except InvalidEntry as error:
-            raise GradebookError(format_database_error(db_url, str(error))) from error
+        source.register(db_url)
     return messages
 
 

@@ -210,6 +210,14 @@ def test_a_full_disk_is_reported_and_the_earlier_output_stays(
     assert (courses / "course" / output).read_bytes() == (courses / "returned" / output).read_bytes()
 
 
+def test_a_full_disk_in_a_commit_of_nbgrader_is_reported_in_one_line(commands: Commands, courses: Path) -> None:
+    # The command first creates the tables of a temporary gradebook, to which nbgrader then adds the course.
+    run = commands.run(fresh_copy(courses, "graded"), SCENARIOS["import"].command, "full-disk", 1)
+    assert (run.status, run.writes[:2]) == (1, ["commit", "commit"])
+    (line,) = run.output.splitlines()
+    assert "disk" in line
+
+
 def test_feedback_keeps_the_instructors_files_and_removes_its_own_old_copies(commands: Commands, courses: Path) -> None:
     course = fresh_copy(courses, "returned")
     folder = course / "feedback/a/ps1"
