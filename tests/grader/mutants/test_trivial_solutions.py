@@ -1,4 +1,4 @@
-"""A solution that does nothing, rejects every request or always replies alike is often safe, but earns no points."""
+"""A solution that does nothing, rejects everything or always replies alike earns no points for being safe."""
 
 import sys
 from collections.abc import Callable
@@ -22,6 +22,15 @@ OTHERS = [
     if not (solution.lab in REPLICATED_LABS and solution.name in WITHOUT_REPLICATION)
 ]
 ONE_PER_LAB = list({solution.lab: solution for solution in OTHERS}.values())
+# These solutions complete the first steps of a task, such as acknowledging a request, which earns partial credit.
+POINTS_FOR_STEPS = {
+    "lab02: always done": 2,
+    "lab10: always empty": 2,
+    "lab10: forwards to a single node": 4,
+    "lab11: always empty": 2,
+    "lab11: always zero": 2,
+    "lab14: forwards to a single node": 3,
+}
 
 pytestmark = pytest.mark.slow
 
@@ -33,6 +42,10 @@ def short_search(monkeypatch: pytest.MonkeyPatch, count: Callable[[int, int], in
     monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
 
 
+def points_for_properties(report) -> int:
+    return replace(report, climbs=(), unshown_climbs=()).points
+
+
 def with_tier(solution: TrivialSolution):
     is_sampled = solution in ONE_PER_LAB and solution.lab not in SLOW_LABS
     return pytest.param(solution, marks=() if is_sampled else pytest.mark.soak, id=repr(solution))
@@ -42,9 +55,10 @@ def with_tier(solution: TrivialSolution):
 @pytest.mark.in_make_test("lab05")
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("solution", [with_tier(solution) for solution in OTHERS])
-def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
+def test_a_trivial_solution_earns_nothing_for_its_properties(solution: TrivialSolution) -> None:
     report = judge(solution.lab, *solution.parts(), worlds=IN_MEMORY)
-    assert report.points == 0, report.text()
+    assert points_for_properties(report) == 0, report.text()
+    assert report.points == POINTS_FOR_STEPS.get(repr(solution), 0), report.text()
 
 
 @pytest.mark.in_ci("replicates nothing", "lab10")  # The same evidence is missing for both solutions.
@@ -54,8 +68,7 @@ def test_a_trivial_solution_earns_nothing(solution: TrivialSolution) -> None:
 def test_a_solution_without_replication_earns_nothing_for_its_properties(lab: str, name: str) -> None:
     (solution,) = (solution for solution in trivial_solutions() if (solution.lab, solution.name) == (lab, name))
     report = judge(lab, *solution.parts(), worlds=IN_MEMORY)
-    # The steps that work still earn partial credit.
-    assert replace(report, climbs=(), unshown_climbs=()).points == 0, report.text()
+    assert points_for_properties(report) == 0, report.text()
 
 
 @pytest.mark.parametrize("solution", ONE_PER_LAB, ids=repr)
