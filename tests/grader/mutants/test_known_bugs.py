@@ -77,11 +77,18 @@ def test_an_alternative_design_passes_the_same_trials(lab):
     assert first_failure(lab, parts_of(lab, correct_solutions(lab)[name], name)) == ""
 
 
+def correct_designs():
+    for lab in LABS:
+        for name, source in correct_solutions(lab).items():
+            yield pytest.param(lab, partial(parts_of, lab, source, name), id=f"{lab}-{name}")
+        for path in sorted(SAMPLES.glob(f"correct/{lab}_*.py")):
+            yield pytest.param(lab, partial(parts_in, path, lab), id=path.stem)
+
+
 @pytest.mark.soak
-@pytest.mark.parametrize("lab", LABS)
-def test_every_correct_design_passes_them_with_ten_seeds(lab, soak_seed):
-    solutions = {name: parts_of(lab, source, name) for name, source in correct_solutions(lab).items()}
-    solutions |= {path.name: parts_in(path, lab) for path in SAMPLES.glob(f"correct/{lab}_*.py")}
-    for name, parts in solutions.items():
-        for seed in range(soak_seed, soak_seed + 10):
-            assert first_failure(lab, parts, seed=seed) == "", (name, seed)
+@pytest.mark.sample(8)  # One design of lab13 takes several minutes, and that lab has 18.
+@pytest.mark.parametrize(("lab", "load"), list(correct_designs()))
+def test_every_correct_design_passes_them_with_ten_seeds(lab, load, soak_seed):
+    parts = load()
+    for seed in range(soak_seed, soak_seed + 10):
+        assert first_failure(lab, parts, seed=seed) == "", seed
