@@ -60,6 +60,11 @@ def test_a_line_records_its_hash_seed_and_fails_under_any_other(run):
     assert run(5, "no node", line)[0] == "holds"
 
 
+def test_a_line_keeps_its_hash_seed_if_it_also_fails_under_one_that_python_chose(run):
+    _, line, *_ = run(77)
+    assert run("random", "n2", line, "sorted") == ["broken", line]
+
+
 def test_a_line_without_a_hash_seed_is_tried_under_the_graders(run):
     dead, line, *_ = run(0)
     assert run(5, dead, line.removesuffix(".0"))[0] == "broken"
