@@ -211,9 +211,10 @@ def test_a_full_disk_is_reported_and_the_earlier_output_stays(
 
 
 def test_a_full_disk_in_a_commit_of_nbgrader_is_reported_in_one_line(commands: Commands, courses: Path) -> None:
-    # The command first creates the tables of a temporary gradebook, to which nbgrader then adds the course.
-    run = commands.run(fresh_copy(courses, "graded"), SCENARIOS["import"].command, "full-disk", 1)
-    assert (run.status, run.writes[:2]) == (1, ["commit", "commit"])
+    command = SCENARIOS["import"].command  # In its first commit, nbgrader adds the course to a temporary gradebook.
+    point = commands.run(fresh_copy(courses, "graded"), command).writes.index("commit")
+    run = commands.run(fresh_copy(courses, "graded"), command, "full-disk", point)
+    assert run.status == 1
     (line,) = run.output.splitlines()
     assert "disk" in line
 
