@@ -78,7 +78,7 @@ if TYPE_CHECKING:
     from ds101.trace import Trace
     from ds101.verdict import Verdict
 
-__version__ = "2.0.0.dev0"
+__version__ = "2.0.0"
 __all__ = [
     "Call",
     "Cluster",

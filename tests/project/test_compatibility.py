@@ -31,6 +31,7 @@ from ds101.draw import steps_of
 from ds101.labs import judge
 from ds101.labs.checks_version import SAVED_RUN_VERSIONS, VERSIONS
 from ds101.labs.specification import Effort, find_lab
+from ds101.student_copy.progress import progress
 from tests.project.compatibility import record
 from tests.project.compatibility.archives import archived_files, record_of, records, unpack
 from tests.project.compatibility.record import (
@@ -265,6 +266,13 @@ def test_a_python_file_still_updates_its_notebook_without_a_conflict(recorded: P
         assert not notebook.with_suffix(".replaced.txt").exists()
 
 
+@for_each("student")
+def test_the_results_in_a_students_notebook_still_count(recorded: Path):
+    (lab,) = (part for part in progress(recorded, "course") if part.name == SOLVED[:5])
+    assert (lab.unit, lab.note) == ("points", "")
+    assert lab.achieved == lab.total > 0
+
+
 @for_each("failed-seed")
 def test_a_seed_that_failed_in_the_background_is_still_added_to_a_check(recorded: Path, tmp_path, monkeypatch):
     monkeypatch.delenv(IGNORE_SAVED)
@@ -367,7 +375,9 @@ def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
     shutil.copy(release / "my_course.txt", tmp_path / "my_course.py")
     lab = tmp_path / "solutions/lab01-framing/lab01-framing.ipynb"
     lab.parent.mkdir(parents=True)
-    lab.touch()
+    lab.touch()  # An earlier release's grades are exported even if their lab no longer loads.
+    if version_of(release) == Version(__version__):  # Without an upgrade, that would mean an edit, which holds them.
+        shutil.copy(ROOT / lab.relative_to(tmp_path), lab)
     with closing(sqlite3.connect(tmp_path / "gradebook.db")) as database:
         database.executescript((release / "gradebook.sql").read_text(encoding="utf-8"))
     course = open_course(tmp_path)
